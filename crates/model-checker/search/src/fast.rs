@@ -1,7 +1,11 @@
 //! The default engine: compiles the program and runs the parallel search.
 //!
-//! The compiler speculates, for example that promises can be derived from grants. If such an assumption fails, the
-//! search has no findings, only a reason to restart.
+//! The compiler makes assumptions that shrink the states. For example, it assumes that a server's *promise* of the lock can be
+//! derived from the model's `grant` variables, and that counters can be replaced by their *ranks*, which keep only their order. If
+//! such an assumption fails, the search has no findings, only a reason to restart.
+//!
+//! A *pass* is the request for one search. The properties of *progress* (liveness) are violated by a *lasso*, which is a path that
+//! ends in a cycle. A *cutoff* is a reason why the search has left out some executions.
 
 use std::sync::Arc;
 
@@ -83,6 +87,7 @@ impl Engine for Distributed<'_> {
             return own;
         }
         let mut all = on_process_0(self.cluster(), || own)??;
+        // The cluster has decided safety. Process 0 now searches alone for the properties of progress.
         if all.stop == Stop::Complete && !progress.asked.is_empty() {
             all.mark_finished();
             let progress = Pass {
@@ -137,6 +142,7 @@ impl Fast {
         ))
     }
 
+    /// Continues the unfinished search of an earlier pass if it has the same subject, and otherwise starts a new search.
     fn search_or_continue(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let (parallel, goal) = (self.parallel(pass), Goal::of(pass));
         let subject = Subject {
@@ -147,7 +153,7 @@ impl Fast {
         };
         let unfinished = pass.continuation.take::<Unfinished>();
         let unfinished = unfinished.filter(|earlier| earlier.subject == subject);
-        // A search keeps its own limits, which must not stop it sooner than these.
+        // A continued search keeps its own limits, which must not stop it sooner than the current limits would.
         let max_states = limits.states.unwrap_or(usize::MAX);
         let unfinished = unfinished.filter(|earlier| earlier.max_states >= max_states);
         let continued = unfinished
@@ -185,6 +191,7 @@ struct Subject {
     reductions: Reductions,
 }
 
+/// A search that has stopped early, and that a later pass can continue.
 struct Unfinished {
     subject: Subject,
     max_states: usize,
@@ -192,7 +199,7 @@ struct Unfinished {
     search: Resumable,
 }
 
-/// Completes the result of a search by what its compiled model has recorded.
+/// Adds what the compiled model has recorded to the result of a search, or asks for a restart.
 fn conclude(
     pass: &Pass,
     compiled: &Compiled,
@@ -202,6 +209,7 @@ fn conclude(
         return Err(reason.into());
     }
     let findings = found.map_err(|failure| locate_error(pass, failure))?;
+    // With symmetry reduction, a cycle that depends on one client's name can be neither confirmed nor ruled out.
     let mut doubts = findings.undecided.values();
     let is_asymmetric = doubts.any(|why| *why == Undecided::Unconfirmed)
         || findings.stop == Stop::Complete && !findings.open().is_empty();

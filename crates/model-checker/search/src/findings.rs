@@ -2,6 +2,13 @@
 //!
 //! A *cutoff* is a reason why a search has left out some executions or could not judge them. A cutoff prevents the proof of
 //! each property that it affects.
+//!
+//! - A *timed* model has real durations. The *zone engine* searches it, and a *zone* is a set of values of its timers.
+//! - A *reduction* makes a search smaller. For example, *merged wake-ups* combine the end of a thread's wait with its next step,
+//!   and *merged notices* drop repeated notifications to a client.
+//! - *Progress* means the liveness properties, which require that something eventually happens.
+//! - A proof is *vacuous* if the *subject* of the property, the event that a violation needs, never occurs.
+//! - The *cost* of a path counts its faults first, and then its steps.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -20,7 +27,7 @@ use crate::hints::{LongestPause, Sketch};
 use crate::limits::Limit;
 use crate::turn::Size;
 
-/// A timed counterexample before and after it has got the order and times that are shown.
+/// A timed counterexample as the search has found it, and as it is shown after its events and times have been made readable.
 #[derive(Clone, Debug)]
 pub struct Rearranged {
     pub(crate) property: CheckId,
@@ -38,7 +45,7 @@ pub struct Findings {
     /// The outlines of the timed counterexamples to built-in safety properties, or of one with a longer pause.
     #[serde(skip)]
     pub sketches: Vec<Arc<Sketch>>,
-    /// The first of them, in the result of the driver.
+    /// The first of the `sketches`. Only the result of the driver has it.
     #[serde(skip)]
     pub sketch: Option<Arc<Sketch>>,
     /// See [`Findings::as_found`].
@@ -47,8 +54,8 @@ pub struct Findings {
     /// How far a proof of safety extends to longer pauses, if that was [asked](crate::Hints::pauses).
     #[serde(skip)]
     pub longest_pause: Option<LongestPause>,
-    /// Whether a timed search with every reduction has left progress open, so that repeating it
-    /// for progress alone would be in vain.
+    /// Whether a timed search with every reduction has left progress undecided, so that repeating the same search for progress alone
+    /// would be useless.
     pub needs_fewer_reductions: bool,
     /// Whether merged wake-ups have led a timed search to spurious violations of safety.
     pub separates_wakeups: bool,
@@ -201,11 +208,11 @@ impl fmt::Display for Bound {
 /// The size of a search. It influences no verdict.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Statistics {
-    /// Distinct states. After [`Stop::Answered`], those that cost no more than the last violation.
+    /// The number of distinct states. After [`Stop::Answered`], it counts only the states that cost no more than the last violation.
     pub states: usize,
     /// Transitions taken, including those to visited states.
     pub transitions: usize,
-    /// Length of the longest cheapest path.
+    /// The largest number of steps that the cheapest path to any state has.
     pub depth: usize,
     /// Whether symmetry reduction was on.
     pub is_reduced: bool,
@@ -248,7 +255,8 @@ impl Findings {
         Some(&known.found)
     }
 
-    /// Adds the findings of another search of the same program. Of two counterexamples, the earlier one stays.
+    /// Adds the findings of another search of the same program. If both have a counterexample to a property, the earlier
+    /// counterexample stays.
     pub fn merge(&mut self, other: Findings) {
         let Findings {
             asked,

@@ -1,5 +1,13 @@
-//! The plain engine: [`plain_search`] search and [`lasso`] detection without reductions. The
-//! other engines are tested against it.
+//! The plain engine: the sequential search of [`plain_search`] and the cycle detection of [`lasso`], without reductions. The other
+//! engines are tested against it.
+//!
+//! The *cost* of a path counts its faults first, and then its steps. The counterexample to a safety property is a path. The
+//! counterexample to a liveness property is a *lasso*: a path, called the *stem*, followed by a cycle without faults. An *acceptance
+//! condition* describes the violating cycles, in terms of the *facts* of their states and the *marks* of their transitions, which are
+//! both bit sets.
+//!
+//! Counters are stored as *ranks*, which keep only their order. That is inexact if a counter has *lagged*, which means that it was
+//! incremented although it was not the highest.
 
 use std::collections::BTreeMap;
 
@@ -129,7 +137,7 @@ fn first_violations<S: StateSpace>(
     asked.iter().filter_map(cheapest).into_map()
 }
 
-/// Smaller allocations are not probed.
+/// The engine asks whether memory is available only before allocations above this size.
 const UNPROBED_BYTES: usize = 1 << 20;
 
 /// The cheapest lasso of each violated liveness property.
@@ -169,6 +177,7 @@ fn liveness<S: StateSpace>(
         let choices = path_of(&[stem, lasso.choices].concat());
         let new = Counterexample { choices, loop_from };
         let faults = found.cost(lasso.entry).faults;
+        // Lassos are ranked by their faults, then their length, then their choices, and then the start of their cycle.
         let key = |faults: u32, it: &Counterexample| {
             (faults, it.choices.len(), it.choices.clone(), it.loop_from)
         };

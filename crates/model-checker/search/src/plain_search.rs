@@ -1,8 +1,8 @@
 //! Sequential uniform-cost search (Dijkstra's algorithm) over uncompressed states.
 //!
-//! Paths are ordered by faults, then length, then lexicographically by transition index. That order
-//! is independent of the traversal, so other engines can find the same counterexample. This search
-//! is their oracle and is deliberately unoptimised.
+//! A path is a list of *choices*, each the index of a transition among the transitions of its state. Paths are ordered by their
+//! number of faults, then by length, and then lexicographically. That order is independent of the traversal, so other engines can
+//! find the same counterexample. The tests compare those engines with this search, which is deliberately unoptimised.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::hash::Hash;
@@ -152,13 +152,14 @@ impl<S: Eq + Hash> Explored<S> {
         })
     }
 
-    /// `None` if out of memory.
+    /// Makes room for more states. Returns `None` if there is not enough memory.
     fn reserve(&mut self, states: usize) -> Option<()> {
         self.states.try_reserve(states).ok()?;
         self.arrivals.try_reserve(states).ok()
     }
 
-    /// Relaxes an edge. Returns the state's number if its cost improved.
+    /// Records that a state is reached at this cost from a parent and a choice, unless a better path is known. Returns the state's
+    /// number if the state is new or its cost has improved.
     fn relax(&mut self, state: S, cost: Cost, from: Option<(usize, usize)>) -> Option<usize> {
         cancel::checkpoint();
         let (number, is_new) = self.states.insert_full(state);
@@ -178,7 +179,7 @@ impl<S: Eq + Hash> Explored<S> {
         None
     }
 
-    /// Compares two paths of equal cost lexicographically.
+    /// Whether the first of two paths of equal cost comes first lexicographically. Each path is given by its last parent and choice.
     fn comes_first(&self, one: Option<(usize, usize)>, other: Option<(usize, usize)>) -> bool {
         match (one, other) {
             (Some((one, choice)), Some((other, other_choice))) if one == other => {
@@ -281,7 +282,8 @@ fn explore_into<S: StateSpace>(
     Ok(())
 }
 
-/// The model error in a state, with the choice of the failing transition. Stopped time has no such choice.
+/// The model error in a state, with the choice of the failing transition. A state in which time can never advance is an error too,
+/// but does not have a failing transition.
 fn model_error<S: StateSpace>(
     space: &S,
     state: &S::State,
@@ -323,7 +325,7 @@ pub fn cheapest_path<S: Eq + Hash + Clone>(
     None
 }
 
-/// Turns a panic into an error.
+/// Calls `run`, and turns a panic into an error. `path` gives the choices that led to the panic.
 pub(super) fn guarded<T>(
     run: impl FnOnce() -> T,
     path: impl FnOnce() -> Vec<usize>,

@@ -1,8 +1,11 @@
 //! stateright's breadth-first search as an [`Engine`], to cross-check the others.
 //!
-//! Each run checks one property, because with several stateright keeps the last discovery instead
-//! of the first. Counterexamples are real but need not be minimal. Liveness is delegated to
-//! [`Plain`].
+//! Each run checks one property, because with several properties stateright keeps the last *discovery* (its word for a
+//! counterexample) instead of the first. Counterexamples are real but need not be minimal. Liveness is delegated to [`Plain`].
+//!
+//! A `Product` is the model together with the *monitors* that detect violations. It stores counters as *ranks*, which keep only their
+//! order, and the search is restarted if that is inexact. A *trap* is a set of states in which time can never advance, which is an
+//! error of the model.
 //!
 //! State and memory limits are not enforced. On a timeout, interrupt or memory shortage the model
 //! stops yielding successors. It yields them again afterwards, because stateright rebuilds paths by
@@ -145,8 +148,8 @@ fn counterexample(model: &ExhaustiveModel, path: Path<ProductState, Event>) -> C
     }
 }
 
-/// A stateright model that is explored completely. stateright stops once every property has
-/// a discovery, so this adds an unsatisfiable `sometimes` property.
+/// A stateright model that is explored completely. stateright stops once every property has a discovery, so this model adds a
+/// `sometimes` property that is never satisfied.
 #[derive(Clone, Debug)]
 pub struct ExhaustiveModel {
     /// The product of the model and all monitors.
@@ -164,10 +167,11 @@ pub struct ExhaustiveModel {
 struct Problems {
     error: OnceLock<String>,
     inexact_ranks: OnceLock<ClassId>,
-    /// `None` if stopped time is not looked for.
+    /// `None` if time cannot stop in this program, or if the search does not look for that error.
     traps: Option<Traps<ProductState>>,
 }
 
+/// Decides when a limit ends the search, and remembers which limit it was.
 #[derive(Debug)]
 struct StopCondition {
     limits: Limits,
@@ -208,7 +212,8 @@ impl StopCondition {
         if self.is_finished.load(Ordering::Relaxed) {
             return false;
         }
-        // The queue holds most of the memory and doubles in one allocation.
+        // stateright's queue holds most of the memory and doubles in one allocation, so the next allocation may be as large as all
+        // memory in use.
         let at_once = || fencepost_memory::resident().unwrap_or(0);
         let limit = self.limits.is_over(self.begin);
         if let Some(limit) = limit.or_else(|| self.memory_guard.limit(at_once)) {

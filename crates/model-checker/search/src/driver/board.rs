@@ -2,6 +2,16 @@
 //!
 //! A check runs several searches, on versions of the model that have fewer or more executions than the model itself (see
 //! `approximations.rs`). The driver chooses each search from the status that the board records.
+//!
+//! - A `Width` names a version. A *narrower* version has fewer executions, and a *wider* version has more. A violation is certainly
+//!   real only in a version that is no wider than the model. In a wider version it may be *spurious*.
+//! - *Lockstep* is the narrowest version, in which each thread takes exactly one step per tick. The model itself also allows *faster
+//!   steps*.
+//! - An *alternative* is one of two very wide versions: the *slice* without timing, or the program in real time.
+//! - A *cutoff* is a reason why a search has left out some executions. It prevents the proof of each property that it affects.
+//! - A real execution *exercises* a property if it reaches the situation that the property is about. Without such an execution, a
+//!   proof on a wider version could be *vacuous* (trivially true) in the model.
+//! - A *lasso* is the counterexample to a liveness property: a path that ends in a cycle.
 
 use std::collections::BTreeMap;
 
@@ -36,13 +46,15 @@ pub(super) struct Attempt {
     pub(super) aim: Aim,
     pub(super) width: Width,
     pub(super) asked: CheckSet,
-    /// The number of states soon after which the search may end.
+    /// The search may end soon after it has found this many states.
     pub(super) states: Option<usize>,
+    /// If this is set, the search may be suspended after this turn, and continued later.
     pub(super) turn: Option<Turn>,
     pub(super) builds_lassos: bool,
 }
 
 impl Attempt {
+    /// Whether a violation that this search finds is real, and gets a counterexample.
     pub(super) fn can_refute(&self) -> bool {
         self.width.can_refute() && self.aim != Aim::Shortcut
     }
@@ -51,6 +63,7 @@ impl Attempt {
 /// What is known about one property. The numbers are indices into [`Board::searches`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Status {
+    /// No search has decided the property or seen a possible violation.
     Open,
     /// A search has seen a possible violation.
     Suspected,
@@ -59,20 +72,22 @@ pub(super) enum Status {
     Unconfirmed(usize),
     /// The property is proved, unless a cutoff affects it.
     Unviolated(usize),
+    /// This search has found a counterexample.
     Refuted(usize),
     Undecided(Undecided),
 }
 
+/// The board's record for one property.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Row {
     pub(super) status: Status,
-    /// The first search that has begun with this status.
+    /// The index of the first search that has begun while the property had this status.
     pub(super) since: usize,
     /// The widest program so far that has no violation, but is too narrow for a proof.
     pub(super) holds_at: Option<Width>,
-    /// Whether the slice without timing has failed to prove it.
+    /// Whether the slice without timing has failed to prove the property.
     pub(super) needs_timing: bool,
-    /// Whether the program in real time has.
+    /// Whether the program in real time has failed to prove the property.
     pub(super) needs_ticks: bool,
 }
 
@@ -106,8 +121,10 @@ impl<'a> Board<'a> {
         }
     }
 
+    /// Records the findings of a search, and updates the status of each property.
+    ///
     /// # Errors
-    /// If only exact queues of notices can decide a property.
+    /// If a property can be decided only with exact queues of notifications, instead of merged queues.
     pub(super) fn record(&mut self, attempt: Attempt, found: Findings) -> Result<(), Restart> {
         if attempt.width.can_refute() {
             self.common.merge(found.without_verdicts());
@@ -130,7 +147,7 @@ impl<'a> Board<'a> {
         Ok(())
     }
 
-    /// The states of all searches. A suspended one counts when it has ended.
+    /// The total number of states of all searches. A suspended search counts only when it has ended.
     pub(super) fn finished_states(&self) -> usize {
         let finished = self
             .searches
@@ -139,7 +156,7 @@ impl<'a> Board<'a> {
         finished.map(|(_, found)| found.statistics.states).sum()
     }
 
-    /// Applies the last search.
+    /// Updates the row of one property with the findings of the last search.
     fn update(&self, id: CheckId, row: &mut Row) -> Result<(), Restart> {
         let last = self.searches.len() - 1;
         let (attempt, found) = &self.searches[last];
@@ -151,7 +168,7 @@ impl<'a> Board<'a> {
             if is_valid && holds(found, id) {
                 row.status = Status::Unconfirmed(last);
             }
-            // A search that has ended at the violation of another property says nothing about this one.
+            // A search that has ended at the violation of another property says nothing about this property.
             let is_open =
                 found.suspended.is_some() || doubt.is_none() && !found.undecided.is_empty();
             let has_failed = if width == Width::RealTime {
@@ -163,7 +180,8 @@ impl<'a> Board<'a> {
             return Ok(());
         }
         row.status = if holds(found, id) {
-            // No wider program can remove a cutoff.
+            // A proof needs a version that covers all of the model's executions. But if a cutoff already prevents the proof, no
+            // wider program can remove that cutoff.
             let is_obstructed = width >= Width::Model && self.common.obstacle(id).is_some();
             if width < self.programs.covering && !is_obstructed {
                 row.holds_at = Some(width);
@@ -174,8 +192,10 @@ impl<'a> Board<'a> {
         } else if is_violated && attempt.can_refute() {
             Status::Refuted(last)
         } else if !is_violated && doubt.is_none() && found.stop != Stop::Complete {
+            // The search has ended early, and has learnt nothing about this property.
             row.status
         } else if attempt.aim == Aim::Shortcut || id.is_liveness() && !attempt.builds_lassos {
+            // The violation needs another search, which builds its path or its lasso.
             Status::Suspected
         } else if width.can_refute() || found.limit().is_some() {
             // A violation in a wider program may be spurious.
@@ -184,6 +204,7 @@ impl<'a> Board<'a> {
         } else if width == Width::ClockRanges {
             Status::Undecided(self.programs.doubt_about_clocks())
         } else {
+            // The violation is in a wider version that approximates the queues of notifications.
             return Err(Restart::MergedNotices);
         };
         Ok(())
@@ -200,7 +221,9 @@ impl<'a> Board<'a> {
             && !(self.programs.program(Width::Model)).only_rules_can_stop_time()
     }
 
-    /// Compares a proof with the real executions so far.
+    /// Compares the proof of the search with index `proof` with the real executions so far, and returns the property's new status.
+    /// The proof is accepted if a real execution exercises the property, if the proof is itself known to be vacuous, or if the model
+    /// itself has been searched completely.
     fn confirm(&mut self, id: CheckId, proof: usize) -> Result<Status, Restart> {
         if self.awaits_lockstep() {
             return Ok(Status::Unconfirmed(proof));
@@ -240,8 +263,8 @@ impl<'a> Board<'a> {
         }
     }
 
-    /// The verdicts, with the counterexamples that replay at one width. `rest` is why the strategy
-    /// has left properties open, if no limit has.
+    /// Returns the verdicts, with the counterexamples that replay in the version `width`. `rest` is the reason why the strategy has
+    /// left properties open, if the reason is not a limit.
     pub(super) fn findings(&self, width: Width, rest: Option<Undecided>) -> Findings {
         let mut all = self.common.clone();
         let mut proofs = Vec::new();
@@ -275,9 +298,10 @@ impl<'a> Board<'a> {
                 .iter()
                 .filter(|(_, found)| found.stop == Stop::Complete)
         };
-        // The last, because a timed search for safety may have covered a relaxation.
+        // Take the last complete search of the model, because an earlier timed search for safety may have covered a relaxation,
+        // which has more behaviour.
         let of_model = complete().rfind(|(attempt, _)| attempt.width == Width::Model);
-        // An alternative executes more code than the model can.
+        // An alternative executes more code than the model can, so the coverage of any other proof is preferred.
         let of_proof = (proofs.iter().map(|at| &self.searches[*at]))
             .min_by_key(|(attempt, _)| attempt.width.is_alternative());
         if let Some((attempt, found)) = of_model.or(of_proof) {
@@ -286,6 +310,7 @@ impl<'a> Board<'a> {
         }
         let is_decided =
             |row: &Row| matches!(row.status, Status::Refuted(_) | Status::Unviolated(_));
+        // Once every property is decided, only a limit that stopped the last search is reported.
         let relevant = if self.rows.values().all(is_decided) {
             1
         } else {

@@ -2,12 +2,27 @@
 //!
 //! Every search of every command goes through [`check`].
 //!
-//! The driver uses the requested engine, with two exceptions: timed programs need zones, and snapshots of tables or
-//! replicas need the interpreter.
+//! An *engine* is a search algorithm, and a *pass* is one search of one program by an engine. The driver uses the requested engine,
+//! with two exceptions. A *timed* program, which has real durations instead of ticks, needs the zone engine. A program that takes
+//! snapshots of tables or replicas needs the interpreter.
 //!
-//! `strategy` chooses each search among the `approximations` of the model, and the `board` records
-//! what it shows. All of that starts again after a [`Restart`], or with larger links (`in_flight`).
-//! In a cluster, all processes get the findings of each search, so they choose the same next one.
+//! `strategy` chooses each search among the `approximations` of the model, and the `board` records what the search shows. All of that
+//! starts again after a [`Restart`], or with larger links (`in_flight`). In a cluster, all processes get the findings of each search,
+//! so they choose the same next search.
+//!
+//! - A `Width` names a version of the model. A narrow version has fewer executions and can only find violations. A wide version has
+//!   more executions and can only prove properties.
+//! - In *lockstep*, each thread takes exactly one step per tick. With *faster steps*, a step can take less than a tick.
+//! - A *shortcut* tries to prove properties in a wide version first. An *alternative* is a very wide version (without timing, or in
+//!   real time), for which a large search is suspended.
+//! - A *monitor* is the state that is added to the model to detect the violations of a property.
+//! - A *cutoff* is a reason why a search has left out some executions, such as a full *link* (a connection with messages in flight).
+//! - A *lasso* is the counterexample to a liveness property: a path that ends in a cycle.
+//!
+//! Several abstractions make a search smaller, and cause a restart if they turn out to be inexact. Counters are replaced by
+//! their *ranks*, which keep only their order. Repeated *notices* (notifications to a client) are *merged*. A *grant* (a period in
+//! which a client has the lock) is *forgotten* after it ends. A server's *promise* of the lock is *derived* from the model's
+//! variables instead of being stored. `docs/internals/soundness.md` lists them all.
 
 mod alternatives;
 mod approximations;
@@ -148,7 +163,7 @@ pub fn run_pass(engine: &dyn Engine, pass: &Pass, limits: &Limits) -> Result<Fin
 }
 
 struct Driver<'a> {
-    /// For programs in ticks.
+    /// The engine for programs that count ticks.
     engine: &'a dyn Engine,
     zones: Zones,
     real_time: RealTimeProof,
@@ -169,7 +184,7 @@ struct Driver<'a> {
     faster: Vec<Checked>,
     /// The size of the largest search so far, in case a limit stops a later search at its start.
     largest: Statistics,
-    /// The last search at each width, if it can go on.
+    /// The last search at each width, if that search can be continued.
     continuations: BTreeMap<Width, Continuation>,
 }
 
@@ -205,7 +220,7 @@ impl<'a> Driver<'a> {
         }
     }
 
-    /// Process 0 alone runs an engine that a cluster cannot share.
+    /// Runs one pass with the engine that suits its program. If a cluster cannot share that engine, process 0 runs it alone.
     fn run_engine(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let is_converted = pass.program.timing.is_some() && self.task.program.timing.is_none();
         let engine = if is_converted {
@@ -226,6 +241,7 @@ impl<'a> Driver<'a> {
     /// Runs all passes, from the start after each restart.
     fn run(mut self) -> Result<Checked, Failure> {
         loop {
+            // A keyed class is a table of counters that are ranked separately for each key.
             let keyed = self.task.program.keyed_classes().next();
             match self.all_properties() {
                 Ok(findings) if findings.cutoffs.contains(&Cutoff::ForgottenGrant) => {
@@ -233,7 +249,8 @@ impl<'a> Driver<'a> {
                 }
                 Ok(findings) => return Ok(self.finish(findings)),
                 Err(Abort::Restart(reason)) => self.restart(reason)?,
-                // The error may be a comparison of different keys. Any other is found again.
+                // The error may be a comparison of counters with different keys, which that ranking cannot represent. Any other
+                // error is found again after the restart.
                 Err(Abort::Failure(failure))
                     if failure.cause == Cause::Model && keyed.is_some() =>
                 {
@@ -250,7 +267,8 @@ impl<'a> Driver<'a> {
         }
     }
 
-    /// Searches for leaks separately if their facts leave no room for those of the other liveness properties.
+    /// Decides all properties. A state has a fixed number of bits for liveness conditions. If `leaked-lock` and the other liveness
+    /// properties together need more, `leaked-lock` gets a separate search.
     fn all_properties(&mut self) -> Result<Findings, Abort> {
         let (asked, strategy) = (self.task.asked, &mut self.strategy());
         self.faster.clear();
@@ -315,12 +333,14 @@ impl<'a> Driver<'a> {
                 board.has_failed_shortcut = true;
                 continue;
             };
+            // One violation answers the check. Even so, a search that is still small does not end it.
             let is_answered = self.task.until == Until::AnyViolated
                 && attempt.can_refute()
                 && !found.violations.is_empty()
                 && found.statistics.states >= board.sizes.first_zone_probe();
             board.record(attempt, found)?;
             strategy.charge(&board);
+            // After a forgotten grant, `run` restarts the check, so further searches would be wasted.
             let is_void = board.common.cutoffs.contains(&Cutoff::ForgottenGrant);
             if is_answered || is_void {
                 break;
@@ -328,6 +348,7 @@ impl<'a> Driver<'a> {
         }
         self.continuations.clear();
         let rest = (strategy.demand.states_left == Some(0)).then_some(Undecided::Skipped);
+        // The counterexamples of the narrowest version and of the model replay in different programs, so they are kept apart.
         let [given, faster] = [programs.narrowest, Width::Model]
             .map(|width| self.qualify(model, board.findings(width, rest)));
         if programs.narrowest != Width::Model && !faster.violations.is_empty() {
@@ -341,7 +362,7 @@ impl<'a> Driver<'a> {
         Ok(given)
     }
 
-    /// `None` if a shortcut has a model error or needs a restart that the model may not need.
+    /// Runs one search. Returns `None` if a shortcut has met a model error, or needs a restart that the model itself may not need.
     fn attempt(
         &mut self,
         attempt: Attempt,
@@ -354,6 +375,7 @@ impl<'a> Driver<'a> {
             .total_states
             .filter(|_| !board.programs.is_timed())
         {
+            // The total limit replaces the limit on each search for a property that is known to hold in lockstep.
             let follows_lockstep = board.programs.narrowest == Width::Lockstep
                 && (attempt.asked.iter()).any(|id| board.rows[&id].holds_at.is_some());
             let left = total.saturating_sub(board.finished_states());
@@ -398,7 +420,7 @@ impl<'a> Driver<'a> {
         Ok(Some(found))
     }
 
-    /// An error, a restart or a lack of room in an alternative says nothing about the model.
+    /// Searches an alternative. An error, a restart or a size limit there says nothing about the model, and gives empty findings.
     fn search_alternative(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let derives_promises = self.task.derives_promises;
         let found = self.search(pass, limits);
@@ -410,7 +432,7 @@ impl<'a> Driver<'a> {
         }
     }
 
-    /// What the engine gets for an attempt.
+    /// Builds the pass that the engine gets for an attempt.
     fn pass(&self, attempt: Attempt, board: &Board, strategy: &Strategy) -> Pass {
         let (
             Attempt {
@@ -423,13 +445,15 @@ impl<'a> Driver<'a> {
         pass.turn = attempt.turn;
         pass.builds_lassos &= attempt.builds_lassos || pass.liveness().is_empty();
         pass.builds_paths = aim != Aim::Shortcut;
-        // A large proof is smaller without a violated monitor. A shortcut is rarely so much smaller,
-        // but its suspects must not wait if they can end the check, or if time may run out.
+        // A search ends early after the violation of an *urgent* property. A large proof is smaller when it is repeated without the
+        // violated monitor. A shortcut is rarely so much smaller, but its possible violations must not wait if they can end the
+        // check, or if time may run out.
         let urgent = match aim {
             Aim::Shortcut if self.limits.time.is_none() => strategy.demand.decisive,
             Aim::Shortcut | Aim::Proof if strategy.takes_shortcuts => asked,
             _ => CheckSet::EMPTY,
         };
+        // The second value is the number of states below which the search continues despite an urgent violation.
         pass.urgent = if width.is_alternative() {
             (asked, 0)
         } else {
@@ -438,6 +462,7 @@ impl<'a> Driver<'a> {
         let is_suspected =
             |id: CheckId| id.is_liveness() && board.rows[&id].status == Status::Suspected;
         if !programs.is_timed() && asked.iter().any(is_suspected) {
+            // A lasso may depend on one particular client, and symmetry reduction must then not rename the clients.
             pass.renames_clients &= !groups::needs_names(program, asked);
         }
         let hints = &mut pass.hints;
@@ -470,7 +495,7 @@ impl<'a> Driver<'a> {
         pass
     }
 
-    /// Calls the engine. It handles the restarts that concern just this pass.
+    /// Calls the engine, and handles the restarts that concern only this pass.
     fn search(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let mut pass = pass.clone();
         loop {
@@ -507,7 +532,7 @@ impl<'a> Driver<'a> {
                 self.task.program.without_merged_notices()
             }
             Restart::ForgottenGrant => {
-                // A token that was shown under a forgotten grant may have been compared with the wrong ones.
+                // A token that was shown under a forgotten grant may have been compared with the wrong tokens.
                 self.counterexamples
                     .violations
                     .remove(&Property::TokenOrder.into());
@@ -526,6 +551,8 @@ impl<'a> Driver<'a> {
         Ok(())
     }
 
+    /// Returns the program with a more exact representation of a class of counters. If they now hold their real values, their maximum
+    /// is recorded as a bound.
     fn with_finer_counters(&mut self, class: ClassId) -> Option<Program> {
         let program = self.task.program.with_finer_counters(class)?;
         let class = &program.classes[class];
@@ -540,12 +567,15 @@ impl<'a> Driver<'a> {
             findings.coverage = None;
         }
         findings.bounds.extend(self.bounds.iter().cloned());
+        // If a client holds the lock only within a single step, no state shows it as holder, and the proof of mutual exclusion is
+        // incomplete.
         if findings.unviolated.contains(Property::BeliefOverlap)
             && let Some(coverage) = &findings.coverage
             && coverage.pruned(program).instant_section().is_some()
         {
             findings.cutoffs.insert(Cutoff::InstantSection);
         }
+        // A property with a deadline cannot be proved if a bound has cut off executions.
         let selected = program.selected_property();
         let has_deadline =
             selected.is_some_and(|it| matches!(it.kind, PropertyKind::Response(Some(_))));
@@ -563,6 +593,8 @@ impl<'a> Driver<'a> {
         findings
     }
 
+    /// Builds the result. If a limit has stopped the search, the counterexamples of earlier searches are added. Each property keeps
+    /// only its first counterexample.
     fn finish(mut self, mut findings: Findings) -> Checked {
         if findings.limit().is_some() {
             findings.statistics = max_by_key(self.largest, findings.statistics, |it| it.states);

@@ -1,8 +1,22 @@
-//! Chooses the next search.
+//! Chooses the next search of a check.
 //!
-//! Probe the narrowest program. Search the widest for what is open. Look for each suspected
-//! violation from the narrowest upwards. If a turn ends undecided, repeat it with more states.
-//! A large search is suspended for its `alternatives`. Without shortcuts, as in a timed model, every property goes upwards.
+//! The driver can search several versions of a model, each named by a `Width`. A *narrow* version has fewer executions than the
+//! model, so it can only find violations. A *wide* version has more executions but often fewer states, and it can only prove
+//! properties. The narrowest version is usually *lockstep*, in which each thread takes exactly one step per tick.
+//!
+//! The strategy has these stages:
+//!
+//! 1. A *probe*, which is a short search, looks for early violations in the narrowest version.
+//! 2. A *shortcut* tries to prove the remaining properties in the widest version.
+//! 3. A property that is violated there is only a *suspect*. The strategy looks for its violation in each version, from the
+//!    narrowest *upwards*.
+//!
+//! A search that ends undecided is repeated with more states. A large search is suspended, so that its `alternatives` can be tried.
+//! Without shortcuts, as in a model with real durations, every property is searched from the narrowest version upwards.
+//!
+//! A real execution *exercises* a property if it reaches the situation that the property is about, which shows that a proof is not
+//! vacuous. A *lasso* is the counterexample to a liveness property: a path that ends in a loop. The multiples of state counts in this
+//! file are tuning choices, which decide how the effort is shared between searches.
 
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
@@ -19,8 +33,11 @@ use crate::hints::{Demand, STATES_PER_ZONE, UNPROVABLE};
 /// What the engine and the caller allow.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Strategy {
+    /// Whether wide versions are tried before the narrow versions are finished.
     pub(super) takes_shortcuts: bool,
+    /// Whether a large proof may be split into separate searches for groups of properties.
     pub(super) splits: bool,
+    /// Whether a large search may be suspended for its alternatives.
     pub(super) suspends: bool,
     pub(super) demand: Demand,
 }
@@ -38,9 +55,10 @@ fn need(aim: Aim, width: Width, states: Option<usize>) -> Option<Need> {
 }
 
 impl Strategy {
-    /// `None` if nothing is left to try.
+    /// Returns the next search, or `None` if nothing is left to try.
     pub(super) fn next(&self, board: &Board) -> Option<Attempt> {
         let (programs, all) = (board.programs, board.common.asked);
+        // A search without any property, which only measures or exercises the model.
         let bare = |width, states| Attempt {
             aim: Aim::Size,
             width,
@@ -58,6 +76,7 @@ impl Strategy {
                 .is_empty()
                 .then(|| bare(programs.narrowest, self.demand.states_left));
         }
+        // The first result of `limits` says whether a limit has stopped a search.
         let suspends = self.suspends && self.demand.states_left.is_none() && !limits(board).0;
         if let Some(alternative) = suspends.then(|| alternatives::next(board)).flatten() {
             return Some(alternative);
@@ -67,11 +86,12 @@ impl Strategy {
             .filter_map(|id| Some((id, self.need(board, id)?)));
         let (first, need) = needs.min_by_key(|(id, need)| urgency(board, *id, need))?;
         let Need { aim, width, states } = need;
+        // The most urgent property determines the search. All properties that need the same search share it.
         let mut asked = all.filter(|id| {
             self.need(board, id) == Some(need)
                 && (aim != Aim::Counterexample || id.is_liveness() == first.is_liveness())
         });
-        // Without `stuck-lock`, the monitor of leaks would multiply the states of the others.
+        // Without `stuck-lock`, the monitor of `leaked-lock` would multiply the states that the other properties need.
         if first != CheckId::LeakedLock
             && board.rows[&first].holds_at == Some(Width::Lockstep)
             && !asked.contains(Property::StuckLock)
@@ -87,6 +107,8 @@ impl Strategy {
             && self.splits
             && tried(board, first, width) >= board.sizes.large
         {
+            // The proof is large. First measure the model without monitors. If that is small, the monitors cause the size, so the
+            // properties are proved one group at a time.
             let group = groups::with_one_monitor(programs.program(width), asked);
             match board
                 .searches
@@ -139,9 +161,9 @@ impl Strategy {
 
     /// The search that a property needs next, or `None` if it is decided or given up.
     ///
-    /// A wider program has more executions. One that is no wider than the model can refute a property, and one that
-    /// has all of the model's executions can prove it. `low` is the narrowest program that is still to be searched for
-    /// this property. A *shortcut* tries to prove it in the `widest` program first.
+    /// A wider program has more executions. A program that is no wider than the model can refute a property, and a program that has
+    /// all of the model's executions can prove it. `low` is the narrowest program that is still to be searched for this property.
+    /// A *shortcut* tries to prove the property in the `widest` program first.
     ///
     /// The first arm that matches wins, so each arm relies on those above it.
     fn need(&self, board: &Board, id: CheckId) -> Option<Need> {
@@ -160,8 +182,8 @@ impl Strategy {
             // An optional property that a bound has made unprovable gets only a limited search for a violation, and
             // has had it. This precedes `Suspected`, which could ask for the same search again.
             _ if is_given_up(low) => None,
-            // The violation may exist only in a wider program, or still lacks its path or lasso. This precedes the
-            // next two arms, so that a suspect is pursued even after a shortcut was too large.
+            // The violation may exist only in a wider program, or does not have its path or lasso yet. This precedes the next two
+            // arms, so that a suspect is pursued even after a shortcut was too large.
             Status::Suspected => {
                 // A loop that needs faster steps should not wait for a large search in lockstep.
                 let probes =
@@ -232,7 +254,7 @@ impl Strategy {
         }
     }
 
-    /// The states of the first search at a width, or 0 if it would be thrown away.
+    /// The number of states for the first probe of a version, or 0 if the probe's work would be thrown away.
     fn probe(&self, board: &Board, width: Width) -> usize {
         let asked = board.common.asked;
         let count = asked.iter().count();
@@ -256,11 +278,13 @@ impl Strategy {
             }
             _ => 0,
         };
+        // The narrowest version is already large compared with the probe, so a probe of a wider version would not get far.
         let is_in_vain = width > board.programs.narrowest
             && 2 * largest(board) > states.min(board.sizes.large / 2);
         if is_in_vain { 0 } else { states }
     }
 
+    /// Whether the property is optional, and a bound that the search has reached already prevents its proof.
     fn is_unprovable(&self, board: &Board, id: CheckId) -> bool {
         let is_at_bound = matches!(
             board.common.obstacle(id),
@@ -271,7 +295,8 @@ impl Strategy {
         is_at_bound && self.demand.optional.contains(id)
     }
 
-    /// Charges the last search to the states that may follow a decisive violation.
+    /// A *decisive* violation answers the check, and the other properties then share a limited number of states. This starts that
+    /// budget after such a violation, or subtracts the last search from it.
     pub(super) fn charge(&mut self, board: &Board) {
         let (demand, Some((attempt, found))) = (&mut self.demand, board.searches.last()) else {
             return;
@@ -291,7 +316,7 @@ impl Strategy {
                 left.saturating_sub(spent)
             };
         } else if has_failed && attempt.can_refute() {
-            // The zone engine goes on by itself.
+            // The zone engine continues by itself after a violation, so an unfinished search has already used the budget.
             let is_spent = is_timed && is_unfinished;
             demand.states_left = Some(if is_spent {
                 0
@@ -328,8 +353,8 @@ fn has_changed(board: &Board) -> bool {
             .any(|row| row.since == board.searches.len())
 }
 
-/// Suspects go first, except for loops that are expensive. So the verdicts on safety stand if a
-/// limit stops the search for those.
+/// The sort key of a property's next search, where the lowest key goes first. Suspects go first, except for expensive searches for
+/// loops. So the verdicts on safety stand if a limit stops the search for those loops.
 fn urgency(board: &Board, id: CheckId, need: &Need) -> impl Ord + use<> {
     let is_cheap = !id.is_liveness()
         || !board.programs.is_timed()
@@ -343,7 +368,7 @@ fn urgency(board: &Board, id: CheckId, need: &Need) -> impl Ord + use<> {
     )
 }
 
-/// The most states that have not been enough for a property, since it got its status.
+/// The largest allowance of states that was not enough to decide a property in this version, since the property got its status.
 fn tried(board: &Board, id: CheckId, width: Width) -> usize {
     let searches = board.searches[board.rows[&id].since..].iter();
     let used_up = searches.filter(|(attempt, found)| {
@@ -358,6 +383,7 @@ fn tried(board: &Board, id: CheckId, width: Width) -> usize {
         .unwrap_or(0)
 }
 
+/// Whether the search that gave the property its status was a shortcut.
 fn is_from_shortcut(board: &Board, id: CheckId) -> bool {
     let earlier = &board.searches[..board.rows[&id].since];
     earlier

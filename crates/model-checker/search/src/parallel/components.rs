@@ -1,7 +1,12 @@
 //! Strongly connected components of a subgraph of the stored states.
 //!
-//! This is Pearce's variant of Tarjan's algorithm, which needs one integer per state. Only unexplored edges of the DFS
-//! stack are stored.
+//! A liveness property is violated by a cycle that can repeat forever, and every cycle lies within one component. A state has *facts*
+//! and an edge has *marks*. Both are bit sets of the things that liveness conditions test, such as whether a client waits for the
+//! lock or whether time advances. A component is *accepting* if it has a cycle, and its facts and marks together meet the condition
+//! for a violation.
+//!
+//! This is Pearce's variant of Tarjan's algorithm, which needs one integer per state. Of the edges, it stores only the unexplored
+//! edges of the states on the stack of the depth-first search (DFS).
 
 use std::sync::Arc;
 
@@ -10,6 +15,7 @@ use prefetch_index::prefetch_index;
 use super::budget::{Budget, Claim};
 use crate::Limit;
 
+/// The graph to search, with the condition that makes a component accepting.
 pub(super) trait Subgraph {
     /// The facts of a state, if it belongs to the subgraph.
     fn facts(&mut self, state: u32) -> Option<u64>;
@@ -38,7 +44,7 @@ pub(super) struct Seen {
     pub(super) facts: u64,
 }
 
-/// A set of state numbers.
+/// A set of state numbers, stored as one bit per state.
 pub(super) struct StateSet(Vec<u64>);
 
 impl StateSet {
@@ -78,6 +84,7 @@ pub(super) struct Components {
     pub(super) component: Vec<u32>,
     /// The states of accepting components.
     pub(super) accepting: StateSet,
+    /// The memory that this structure is charged to the search's budget.
     claim: Claim,
 }
 
@@ -96,6 +103,7 @@ pub(super) fn narrow(count: usize) -> u32 {
 /// A frame of the DFS stack.
 struct Frame {
     state: u32,
+    /// Whether no edge so far leads back to an earlier state. If that stays true, this state completes a component.
     is_root: bool,
     /// Whether an edge inside the component was seen.
     has_cycle: bool,
@@ -115,12 +123,13 @@ struct Dfs<G> {
     path: Vec<Frame>,
     /// Unexplored edges of all frames, in stack order.
     edges: Vec<Edge>,
+    /// The states that the DFS has left, but whose component is not complete yet.
     open: Vec<u32>,
     /// The states of completed components. Most edges lead to them, and this set fits the processor's cache.
     completed: StateSet,
 }
 
-/// Steps between limit checks.
+/// The number of steps between two checks of the limits on time and memory.
 const STRIDE: usize = 1 << 12;
 
 impl Components {
@@ -133,6 +142,7 @@ impl Components {
     ) -> Result<Components, Limit> {
         let states = end as usize;
         let (mut claim, mut stacks) = (Claim::new(budget), Claim::new(budget));
+        // Each state needs one number, and one bit in each of two sets.
         claim.add(states * size_of::<u32>() + states / 4)?;
         let mut dfs = Dfs {
             graph,
@@ -172,7 +182,7 @@ impl Components {
         Ok(dfs.found)
     }
 
-    /// The accepting components, with each member replaced by its `state`.
+    /// Returns the accepting components, with the function `state` applied to the number of each member.
     pub(super) fn into_groups(mut self, state: impl Fn(u32) -> u32) -> Result<Groups, Limit> {
         let count = self.accepting.iter().count();
         self.claim.add(count * size_of::<(u32, u32)>())?;
@@ -203,6 +213,7 @@ impl<G: Subgraph> Dfs<G> {
             + self.open.capacity() * size_of::<u32>()
     }
 
+    /// Visits a new state, and pushes its frame and its edges.
     fn enter(&mut self, state: u32, facts: u64) {
         self.found.component[state as usize] = self.rank;
         self.rank += 1;
@@ -216,6 +227,7 @@ impl<G: Subgraph> Dfs<G> {
         });
         let first = self.edges.len();
         self.graph.edges(state, &mut self.edges);
+        // Drop the edges into completed components, which cannot lie on a cycle with this state.
         let mut end = first;
         for at in first..self.edges.len() {
             self.edges[end] = self.edges[at];

@@ -1,4 +1,14 @@
-//! After exploration: sums up the result and builds the counterexamples.
+//! After the exploration of a parallel search: sums up the result and builds the counterexamples.
+//!
+//! A `Job` is the context of one search, and a `Space` is a read-only view of the states that it has stored. The counterexample to a
+//! safety property is a path. The counterexample to a liveness property is a *lasso*: a path that ends in a *loop*, which repeats
+//! forever. The *recurrent* states are the states that lie on some cycle without a fault.
+//!
+//! An *acceptance condition* describes the loops that violate a property, and a *family* is a set of conditions that differ only in
+//! the client that they are about. A *relaxed* condition does not name a client and accepts more loops, so it can only prove a
+//! property.
+//!
+//! The compiler makes assumptions that shrink the states. A search is *void* if one of them has failed.
 
 use std::sync::Arc;
 
@@ -26,6 +36,8 @@ use crate::threads;
 use crate::turn::Size;
 
 impl Job {
+    /// Returns the findings of the search. `edges` has the transitions that the exploration has recorded for the search for cycles,
+    /// and `loops` has the lassos that were found earlier.
     pub(super) fn conclude(
         self: &Arc<Job>,
         store: Store,
@@ -72,6 +84,8 @@ impl Job {
         }
     }
 
+    /// Adds the paths to violations, and after a complete search also the lassos. A run-time error of the model is returned as a
+    /// failure.
     fn build_counterexamples(
         self: &Arc<Job>,
         mut store: Store,
@@ -99,6 +113,7 @@ impl Job {
         };
         let too_many = Limit::States(findings.statistics.states);
         let space = Space::new(self, &mut store).map_or(Err(too_many), build);
+        // `first` has the cost of the cheapest violation of each safety property, by the property's bit.
         let violated: CheckSet = first
             .keys()
             .map(|bit| self.violations.properties[*bit])
@@ -122,8 +137,8 @@ impl Job {
         Ok(())
     }
 
-    /// Whether it looks for lassos after each number of faults. A loop has no fault, so the
-    /// cheapest lasso lies among the first such states that have one.
+    /// Whether the search looks for lassos after each number of faults. A loop has no fault, so the cheapest lasso lies among the
+    /// states with the lowest number of faults that has any lasso.
     pub(super) fn looks_for_loops_early(&self) -> bool {
         let checks = self.system.checks();
         self.goal.mode == LivenessMode::FindLassos
@@ -133,7 +148,7 @@ impl Job {
             && !checks.acceptance.is_empty()
     }
 
-    /// Adds the lassos of a suspended search, and returns whether that can end.
+    /// Adds the lassos among the states that have been explored so far, and returns whether the search can end.
     pub(super) fn find_early_lassos(
         self: &Arc<Job>,
         store: &mut Store,
@@ -169,7 +184,7 @@ impl Job {
             })
     }
 
-    /// Finds the best lasso of each liveness property that has none, with one family of loops per
+    /// Finds the best lasso of each liveness property that does not have a counterexample yet, with one family of conditions per
     /// thread. Returns the properties that it cannot decide.
     fn find_lassos(
         &self,
@@ -196,7 +211,7 @@ impl Job {
             }
         };
         let (mut lassos, mut open) = (Vec::new(), CheckSet::EMPTY);
-        // The relaxed conditions are fewer, and unlike the exact ones they can be checked under client symmetry.
+        // The relaxed conditions are fewer, and unlike the exact conditions they can be checked under client symmetry.
         let relaxed = Family::all(&checks.relaxed);
         let mut suspected = CheckSet::EMPTY;
         for family in &relaxed {
@@ -211,6 +226,8 @@ impl Job {
         if self.merges_clients {
             open = suspected;
         }
+        // Check the exact conditions of a property only if it has no relaxed conditions, or if those have a loop and the clients
+        // keep their names.
         families.retain(|family| {
             let property = family.property();
             relaxed.iter().all(|it| it.property() != property)

@@ -1,17 +1,22 @@
 //! Liveness checking: finds accepting cycles in the explored state space.
 //!
-//! A cycle exists exactly if a strongly connected component of the allowed states and transitions
-//! meets the [`AcceptanceCondition`]. Only the [`Recurrent`] states are searched.
+//! A state has *facts* and a transition has *marks*, which are bit sets of the things that liveness properties test. An
+//! [`AcceptanceCondition`] describes the *accepting* cycles, which violate a property. All states of such a cycle have the facts
+//! `with` and none of the facts `without`, and no transition has a mark in `never`. The cycle must also meet each *requirement* in
+//! `each` and `fair` somewhere. The counterexample is a *lasso*: a path, called the *stem*, followed by the cycle.
 //!
-//! A cycle of symmetry representatives unrolls to a concrete cycle by repeating its permutation, so
-//! components are computed on the quotient. The lasso itself is built from concrete states.
+//! An accepting cycle exists exactly if a strongly connected component of the allowed states and transitions meets the condition.
+//! Only the [`Recurrent`] states, which lie on some cycle without a fault, are searched.
 //!
-//! Client symmetry needs care, because `with` and `fair` may refer to one client. (`without`,
-//! `never` and `each` must not, and the set of conditions must be closed under client
-//! permutations.) Conditions that differ only in those two fields form a family, whose union is
-//! symmetric. If no component satisfies the union, no member has a cycle. Otherwise the property
-//! stays open, and the caller searches again without client symmetry. A property whose conditions name clients
-//! in other fields is decided in the same way by its relaxed conditions.
+//! Symmetry reduction stores one *representative* for all *concrete* states that differ only in the names of clients or servers. A
+//! cycle of representatives unrolls to a concrete cycle by repeating its permutation, so the components are computed on the
+//! representatives. The lasso itself is built from concrete states.
+//!
+//! Client symmetry needs care, because `with` and `fair` may refer to one client. (`without`, `never` and `each` must not, and the
+//! set of conditions must be closed under client permutations.) Conditions that differ only in those two fields form a *family*,
+//! whose union is symmetric. If no component satisfies the union, no member has a cycle. Otherwise the property stays open, and the
+//! caller searches again without client symmetry. A property whose conditions name clients in other fields is decided in the same way
+//! by its relaxed conditions, which do not name any client.
 
 use std::ops::Range;
 
@@ -35,7 +40,7 @@ use crate::plain_search::{Cost, cheapest_path};
 pub(super) enum CycleVerdict {
     None,
     Found(Lasso),
-    /// There may be one: deciding needs a search without client symmetry, or was not requested.
+    /// There may be a cycle. Deciding that needs a search without client symmetry, or was not requested.
     Open,
     /// A cycle exists, but its lasso could not be rebuilt.
     Lost,
@@ -59,7 +64,7 @@ impl From<Lasso> for Counterexample {
 }
 
 impl Family<'_> {
-    /// Finds the cheapest lasso of any member.
+    /// Finds the cheapest lasso of any condition in the family. `self.0` is the list of these conditions.
     pub(super) fn find(
         &self,
         space: &Space,
@@ -81,13 +86,14 @@ impl Family<'_> {
         if components.found.accepting.is_empty() {
             return Ok(CycleVerdict::None);
         }
+        // Under client symmetry, the union's result is exact only for a single condition that does not require any facts.
         if space.job.merges_clients && !(is_one && union.with == 0) {
             return Ok(CycleVerdict::Open);
         }
         if is_one {
             return Ok(components.verdict(threads, mode));
         }
-        // The memory budget covers one decomposition at a time.
+        // The memory budget covers one decomposition into components at a time, so only the accepting states are kept.
         let candidates = components.found.into_accepting();
         let mut lassos = Vec::new();
         for condition in &self.0 {
@@ -155,8 +161,8 @@ impl Subgraph for Allowed<'_> {
 }
 
 impl Allowed<'_> {
-    /// Whether these nodes together meet the requirements, as each accepting component among them does. That needs no
-    /// search.
+    /// Whether these nodes together meet the requirements. If they do not, no component among them can be accepting, and they do not
+    /// need to be searched.
     fn may_accept(mut self, mut nodes: Range<u32>) -> bool {
         let mut seen = Seen::default();
         nodes.any(|node| {
@@ -172,7 +178,7 @@ impl Allowed<'_> {
     }
 }
 
-/// For each requirement of a condition, whether a cycle that has seen this still lacks it.
+/// For each requirement of a condition, whether it is still unmet on a path with the facts and marks in `seen`.
 fn unmet(condition: &AcceptanceCondition, seen: Seen) -> impl Iterator<Item = bool> {
     let each = condition.each.iter().map(|marks| (*marks, 0));
     let all = each.chain(condition.fair.iter().copied());
@@ -223,6 +229,8 @@ impl<'a> Cycles<'a> {
             .into_iter()
             .find(|(_, kind, _)| self.begins(kind.marks))?;
         let missing = concrete.missing_at(&entry, kind) & concrete.missing_at(&next, kind);
+        // Search for the shortest way back to the entry. Each state is paired with the requirements that are still unmet, and none
+        // may be left at the end.
         let (start, goal) = ((next, missing), (entry, 0));
         let back = cheapest_path(start, &goal, |(state, missing)| {
             let steps = concrete
@@ -230,6 +238,7 @@ impl<'a> Cycles<'a> {
                 .into_iter()
                 .map(|(choice, kind, next)| {
                     let left = missing & concrete.missing_at(&next, kind);
+                    // `false` says that the transition is not a fault.
                     (choice, false, (next, left))
                 });
             steps.collect()
@@ -255,6 +264,7 @@ impl<'a> Cycles<'a> {
         marks & self.condition.never == 0 && first.is_none_or(|first| marks & first != 0)
     }
 
+    /// The cheapest path to a state at which an accepting cycle can begin.
     fn stem(&self, threads: usize) -> Option<Path> {
         let component = |node: u32| self.found.component[node as usize];
         let begins_at = |node: u32| {
@@ -306,6 +316,7 @@ impl ConcreteSteps<'_> {
             .sum()
     }
 
+    /// The allowed transitions that stay in the state's component, each as its index, its label and its target.
     fn inside(&mut self, state: &[u64]) -> Vec<(usize, TransitionLabel, Vec<u64>)> {
         let Ok(transitions) = self.expander.concrete(state) else {
             return Vec::new();

@@ -1,5 +1,8 @@
-//! Lock-free interning by linear probing. A value is one word for tree compression, and a whole state for a flat table.
-//! Only growing needs exclusive access.
+//! A lock-free hash table that *interns* values: it stores each distinct value once, and gives it an index (often called `number`
+//! here).
+//!
+//! The search uses it to store states. A value is one 64-bit word for tree compression (`tree.rs`), and a whole state for a flat
+//! table (`flat.rs`). The table uses linear probing, and only growing needs exclusive access.
 //!
 //! A thread reserves a range of indices. It writes a new value at its next index, and then publishes that index in the
 //! table with one compare-and-swap. So indices are stable, and dense except for the unused ends of those ranges.
@@ -33,7 +36,7 @@ pub(super) struct Interner<const N: usize> {
     reserved: Counter,
 }
 
-/// Aligned so that writing it does not evict the fields that every lookup reads.
+/// An atomic counter. It is aligned so that writing it does not evict the fields that every lookup reads from the processor's cache.
 #[derive(Default)]
 #[repr(align(128))]
 struct Counter(AtomicU32);
@@ -50,13 +53,14 @@ struct View<'a, const N: usize> {
     mask: u32,
 }
 
+/// The mask of the smallest table, which has 256 entries.
 const MIN_MASK: u32 = (1 << 8) - 1;
 const MIN_CAPACITY: usize = MIN_MASK as usize + 1;
 
 /// Indices per reservation. It divides the number of values of every table.
 const RESERVATION: u32 = 32;
 
-/// Smaller tables stay in the processor's caches.
+/// Lookups prefetch only in tables of at least this size. Smaller tables stay in the processor's caches.
 const MIN_PREFETCHED_CAPACITY: usize = 1 << 15;
 
 impl<const N: usize> Interner<N> {
@@ -79,8 +83,8 @@ impl<const N: usize> Interner<N> {
         }
     }
 
-    /// How many values a table of this size holds. A table is sparse, so that most lookups need one probe. Only the large
-    /// tables of a tree are dense, because they determine the memory of a large search.
+    /// How many values a table of this size holds. A table is sparse, so that most lookups need one probe. Only the large tables of a
+    /// tree (`N` is 1) are dense, because they determine the memory of a large search.
     #[inline]
     fn max_len(capacity: usize) -> usize {
         match capacity.ilog2() {
@@ -137,7 +141,9 @@ impl<const N: usize> Interner<N> {
             }
             return;
         }
-        // Three stages, each of which prefetches what the next one needs. The first leaves the hash in `numbers`.
+        // The loop is a pipeline of three stages, each of which prefetches what the next stage needs. The first stage leaves the
+        // hash in `numbers`. The second replaces it with the index of the first entry with that hash. The third compares the stored
+        // value, and repeats the lookup in full if the value differs.
         let (words, last) = (view.values.as_flattened(), view.values.len() - 1);
         let stored_at = |number: u32| (number as usize).min(last);
         for first in 0..values.len() + 2 * LOOKAHEAD {
@@ -165,8 +171,8 @@ impl<const N: usize> Interner<N> {
         }
     }
 
-    /// Writes the index of each of the concatenated values, and adds those that are new. `spare` is this thread's
-    /// reservation.
+    /// Writes the index of each of the concatenated values, and adds the values that are new. `spare` has the indices that this
+    /// thread has reserved but not used.
     pub(super) fn intern_all(
         &self,
         values: &[u64],
@@ -209,6 +215,7 @@ impl<const N: usize> Interner<N> {
         }
         let wider = u32::try_from(capacity - 1).map_err(|_| Limit::States(len))?;
         claim.add(4 * table.len() + Self::value_bytes(capacity) - size_of_val(values))?;
+        // Some reserved indices never got a value. Only the indices in the old table are entered in the new table.
         let mut is_used = vec![0_u64; len / 64 + 1];
         for entry in table {
             let index = (entry.load(Relaxed) & mask) as usize;
@@ -257,7 +264,7 @@ impl<const N: usize> View<'_, N> {
         differences == 0
     }
 
-    /// The bits of `mask` are the first position to probe, and an entry keeps the other bits.
+    /// The hash of a value. Its bits within `mask` are the first position to probe, and an entry stores the other bits.
     #[inline(always)]
     fn hash(self, value: &[u64; N]) -> u32 {
         let mut hash = 0;
@@ -325,6 +332,7 @@ impl<const N: usize> View<'_, N> {
         loop {
             let place = (at & self.mask) as usize;
             let entry = self.table[place].load(SeqCst);
+            // For an empty entry, this wraps around to `ABSENT`.
             let number = (entry & self.mask).wrapping_sub(1);
             if entry == 0 || (entry ^ hash) & !self.mask == 0 && is_it(number) {
                 return (number, place);
@@ -334,7 +342,7 @@ impl<const N: usize> View<'_, N> {
     }
 }
 
-/// Most values are known, so this skips whole chunks first.
+/// The position of the first `ABSENT`. Most values are known, so this first skips whole chunks.
 #[inline]
 fn first_absent(numbers: &[u32]) -> Option<usize> {
     let is_known = |chunk: &&[u32; 16]| chunk.iter().fold(true, |all, it| all & (*it != ABSENT));

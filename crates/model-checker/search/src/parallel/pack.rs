@@ -1,7 +1,11 @@
 //! Lossless bit-packing of state vectors into 64-bit words.
 //!
-//! Slots are grouped by owner and never straddle words. Packing checks every slot's bound, so a
-//! wrong bound causes an error and never a wrong verdict.
+//! A *slot* is one variable of the compiled model, which holds a 16-bit number up to a declared bound. A *field* is the place of a
+//! slot in the packed state, with only as many bits as the bound needs. A *derived* slot is computed from the others, and is not
+//! stored. A slot's *owner* is the client or server that it belongs to. The *tick* is the transition that advances time.
+//!
+//! Slots are grouped by owner and never straddle words. Packing checks every slot's bound, so a wrong bound causes an error and never
+//! a wrong verdict.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -18,28 +22,32 @@ pub(super) struct Field {
     pub(super) slot: u16,
     pub(super) word: u16,
     pub(super) shift: u16,
-    /// At least one.
+    /// The width of the field, which is at least 1.
     pub(super) bits: u16,
 }
 
+/// The layout of the packed states of one model.
 #[derive(Clone, Debug)]
 pub(super) struct Packing {
     system: Arc<dyn NextState>,
     fields: Vec<Field>,
+    /// The largest value of each field.
     bounds: Vec<u16>,
     /// Slots whose only value is zero.
     zeros: Vec<u16>,
+    /// For each slot, the index of its field, if it is stored.
     by_slot: Vec<Option<u16>>,
     /// Bits used in each word.
     used: Vec<u32>,
     half: usize,
 }
 
+/// An error while the successors of a state are computed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum ExpandError {
     /// A slot exceeds its bound.
     Bound(String, u16),
-    /// A group accessed a slot outside its declared read or write set.
+    /// A group of transitions accessed a slot outside its declared read or write set.
     Group(String),
     /// A derived slot is inconsistent.
     Derived(String),
@@ -69,10 +77,10 @@ impl fmt::Display for ExpandError {
 
 const ONE_WORD: u32 = u64::BITS;
 
-/// Target bits per word in multi-word states.
+/// The number of bits per word that the layout aims for if the slots need several words. It is a tuning choice.
 const EVENLY: u32 = 60;
 
-/// The width from which a timer is long.
+/// A timer with at least this many bits counts as long (see `Packing::half`). This is a tuning choice.
 const LONG_TIMER_BITS: u32 = 6;
 
 impl Packing {
@@ -111,9 +119,9 @@ impl Packing {
         }
     }
 
-    /// The first word of the second half. Slots that the tick changes form one half and the rest
-    /// the other. Most transitions then change only one, which keeps the tables of [`super::tree`]
-    /// small. Several long timers have so many combinations that they form the first half alone.
+    /// The first word of the second half of a state. The slots that the tick changes form one half, and the other slots form the
+    /// other half. Most transitions then change only one half, which keeps the tables of [`super::tree`] small. Several long timers
+    /// have so many combinations that they form the first half alone.
     pub(super) fn half(&self) -> usize {
         self.half
     }
@@ -137,6 +145,7 @@ impl Packing {
         field.map(|field| self.fields[usize::from(field)])
     }
 
+    /// A packed state in which exactly the bits of these slots are set.
     pub(super) fn mask<'a>(&self, slots: impl IntoIterator<Item = &'a u16>) -> Vec<u64> {
         let mut mask = vec![0; self.words()];
         for field in slots.into_iter().filter_map(|slot| self.field(*slot)) {
@@ -145,7 +154,7 @@ impl Packing {
         mask
     }
 
-    /// The fields of each sorted list in which some slot passes a test.
+    /// The fields of each list in which some slot passes the test `has`. A list is a range of slots whose values are kept sorted.
     pub(super) fn lists(&self, has: impl Fn(u16) -> bool) -> Vec<Vec<Field>> {
         let lists = self.system.lists().iter().cloned();
         let fields =
@@ -282,6 +291,7 @@ fn laid_out(system: &Arc<dyn NextState>, numbers: &[(u16, u32)]) -> (Vec<Field>,
     words.add(&in_time);
     let half = words.used.len();
     words.add(&at_rest);
+    // If one half would be empty, split the words in the middle instead.
     let half = match half {
         0 => words.used.len().div_ceil(2),
         half if half == words.used.len() => half.div_ceil(2),
@@ -330,7 +340,8 @@ fn bits(numbers: &[(u16, u32)]) -> u32 {
     numbers.iter().map(|(_, bits)| bits).sum()
 }
 
-/// Sort key that puts shared slots first.
+/// The sort key that keeps the slots of an owner together. Global slots come first, then the slots of each server, and then the slots
+/// of each client, including its entries at the servers.
 fn place(owner: Owner) -> (u8, u8, u8, u8) {
     match owner {
         Owner::World => (0, 0, 0, 0),
@@ -345,7 +356,7 @@ fn place(owner: Owner) -> (u8, u8, u8, u8) {
     }
 }
 
-/// For counts of words, fields or bits, which are always small.
+/// Converts a count of words, fields or bits, which is always small.
 pub(super) fn narrow(count: usize) -> u16 {
     u16::try_from(count).unwrap_or(u16::MAX)
 }

@@ -1,11 +1,16 @@
 //! Rebuilds cheapest paths without stored parent pointers or costs.
 //!
+//! The *cost* of a path counts its faults first, and then its steps. A *level* is the set of states whose cheapest paths have one
+//! cost. A *goal* is a set of states to reach, such as the states that violate a property. A path is a list of *choices*, each the
+//! index of a transition among the transitions of its state.
+//!
 //! 1. A forward pass in cost order assigns states to levels, up to the last goal.
 //! 2. A backward pass marks the states that lie on a cheapest path to each goal.
 //! 3. From the initial state, always taking the first transition to a marked state gives the path.
 //!
-//! The result is the lexicographically first cheapest path. Step 3 follows concrete states, so
-//! symmetry reduction does not change it.
+//! The result is the lexicographically first cheapest path. Symmetry reduction stores one *representative* for all *concrete* states
+//! that differ only in the names of clients or servers. Step 3 follows concrete states, so symmetry reduction does not change the
+//! path.
 
 use fencepost_document::collections::IntoTree;
 use fencepost_semantics::choice::path_of;
@@ -25,6 +30,7 @@ use crate::{Cause, Failure, cancel, threads};
 /// Bit set of the goals that a state leads to.
 type Marks = u32;
 
+/// A test of a state, given by its number.
 pub(super) type Test<'a> = dyn Fn(u32) -> bool + 'a;
 
 /// A set of target states of equal cost.
@@ -41,6 +47,7 @@ pub(super) struct Path {
     pub(super) end: Vec<u64>,
 }
 
+/// Builds the counterexample to each violated safety property. `first` maps a property's bit to the cost of its cheapest violation.
 pub(super) fn to_violations(
     space: &Space,
     first: &BTreeMap<usize, Cost>,
@@ -74,7 +81,7 @@ pub(super) fn to_error(
     failed_states: &[FailedState],
     threads: usize,
 ) -> Option<Failure> {
-    // The order of the list depends on the threads' timing.
+    // The order of the list depends on the threads' timing, so take the least state to get the same result every time.
     let first = failed_states.iter().min_by_key(|failed| &failed.state)?;
     let mut scratch = Scratch::default();
     let states = failed_states
@@ -111,6 +118,7 @@ fn error_message(space: &Space, state: &[u64]) -> Option<String> {
     expander.concrete(state).err().map(|it| it.to_string())
 }
 
+/// The cheapest path to each goal. The goals are handled in groups of 32, because each needs one bit of the marks.
 pub(super) fn to_goals(space: &Space, goals: &[Goal<'_>], threads: usize) -> Vec<Option<Path>> {
     let max = Marks::BITS as usize;
     let chunks = goals.chunks(max).flat_map(|goals| {
@@ -123,13 +131,14 @@ pub(super) fn to_goals(space: &Space, goals: &[Goal<'_>], threads: usize) -> Vec
     chunks.collect()
 }
 
+/// The result of the forward and backward passes.
 struct Marked<'a> {
     space: &'a Space,
     per_thread: Vec<StoredSuccessors<'a>>,
-    /// The cost of each level; `place_of` is the inverse.
+    /// The cost of each level. `place_of` maps a cost back to its index plus one.
     costs: Vec<Cost>,
     place_of: BTreeMap<Cost, u32>,
-    /// Sparse if the goals are near, however large the space.
+    /// The level and the marks of each state. If the goals are near, the table uses little memory, however many states there are.
     reached: PagedTable<Reached>,
     /// The cost of each goal reached.
     goals: Vec<Option<Cost>>,
@@ -144,7 +153,7 @@ struct Reached {
     marks: Marks,
 }
 
-/// Smaller levels use one thread.
+/// A level with fewer states is handled by one thread.
 const MIN_PARALLEL: usize = 1024;
 
 impl<'a> Marked<'a> {
@@ -166,6 +175,7 @@ impl<'a> Marked<'a> {
         let levels = marked.reach(goals);
         let mut marked_levels = BTreeSet::new();
         for (cost, level) in levels.iter().rev() {
+            // A state can lead to a goal only if a costlier level has marked states.
             let later = marked_levels.range(*cost..).next().is_some();
             let any = later && marked.mark_predecessors(*cost, level);
             let is_goal = marked.goals.contains(&Some(*cost));
@@ -188,6 +198,7 @@ impl<'a> Marked<'a> {
         let initial = initial.into_iter().collect();
         self.arrive(Cost::default(), initial, &mut waiting);
         while let Some((cost, mut level)) = waiting.pop_first() {
+            // Drop the states for which a cheaper path was found after they were queued.
             level.retain(|number| self.cost(*number) == Some(cost));
             level.shrink_to_fit();
             self.look_for_goals(cost, &level, goals);
@@ -234,7 +245,7 @@ impl<'a> Marked<'a> {
         }
     }
 
-    /// The successors whose cost improves, grouped by the transition's faults.
+    /// The successors whose cost improves. They are grouped by the number of faults of the transition that reaches them.
     fn successors(&mut self, cost: Cost, level: &[u32]) -> Vec<Vec<u32>> {
         let mut per_thread = std::mem::take(&mut self.per_thread);
         let of_part = |stored: &mut StoredSuccessors<'_>, part: &[u32]| {
@@ -274,6 +285,7 @@ impl<'a> Marked<'a> {
         }
     }
 
+    /// Whether the forward pass can end with this level, because no goal lies further away.
     fn is_last(&self, cost: Cost, goals: &[Goal<'_>]) -> bool {
         let mut all = self.goals.iter().zip(goals);
         all.all(|(found, goal)| found.is_some() || goal.cost.is_some_and(|last| last <= cost))

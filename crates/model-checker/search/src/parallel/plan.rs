@@ -1,7 +1,19 @@
-//! Plan for successor generation: which transition groups to try, and their cache keys.
+//! The plan for computing successors: which transition groups to try, and the keys under which their results are cached.
 //!
-//! Consecutive groups with equal guards and similar read sets form a *bundle*, served by one cache lookup. Group order
-//! is preserved, because it determines counterexamples. A bundle with many cache misses is split during the search.
+//! A *slot* is one variable of the compiled model, and a *group* is one of its commands: a guard and the transitions that it enables.
+//! A group has the same effect in all states that agree on the slots that it reads, so its effect is cached under a *key* that
+//! consists of those slots. A *mask* selects some bits of a packed state.
+//!
+//! Consecutive groups with equal guards and similar read sets form a *bundle*, served by one cache lookup. Group order is preserved,
+//! because it determines counterexamples. A bundle with many cache misses is split during the search.
+//!
+//! - The *tick* is the transition that advances time. It consists of independent *parts*, and it is blocked while an *urgency
+//!   condition* holds.
+//! - *Conjuncts* are the simple tests in a guard, such as `slot == value`. They are checked before the cache is asked.
+//! - The *coarse* value of a timer says only whether the timer runs.
+//! - Counters and ids are *ranked*: after a transition, the values that are still in use (*alive*) are *renamed* to consecutive
+//!   numbers.
+//! - The *facts* of a state are the bits that liveness conditions test.
 
 use std::sync::{Arc, OnceLock};
 
@@ -31,7 +43,8 @@ pub(super) struct Plan {
     pub(super) urgency_guards: Vec<Urgency>,
     pub(super) ticks: Vec<Tick>,
     pub(super) facts: Lookup,
-    /// The bits of the `violated` slot. A transition does not inherit them, so no key has them.
+    /// The bits of the `violated` slot, which records the properties that the last transition violated. A transition does not inherit
+    /// these bits, so no key has them.
     pub(super) violated: Vec<u64>,
     pub(super) ranked: RankedFields,
     /// Sorted lists that the tick changes.
@@ -47,6 +60,7 @@ pub(super) struct Lookup {
     pub(super) key: Key,
 }
 
+/// Groups that share one cache lookup.
 #[derive(Clone, Debug)]
 pub(super) struct Bundle {
     pub(super) members: Vec<Member>,
@@ -59,19 +73,21 @@ pub(super) struct Bundle {
     pub(super) omits_invariant: bool,
     /// Counters and ids outside the mask.
     pub(super) outside: Vec<RankedField>,
-    /// Whether it writes a counter or id, and one outside the mask keeps a value alive.
+    /// Whether the bundle writes a counter or id, while a slot outside the mask keeps a value alive. The renaming then depends on
+    /// slots that the key does not have.
     pub(super) may_rename: bool,
-    /// For transitions that change a counter or id. Its keys also have the values that `outside` keeps alive.
+    /// The cache table for transitions that change a counter or id. Its keys also have the values that `outside` keeps alive.
     pub(super) renaming_table: usize,
-    /// The values that it needs beyond those of the bundle that it was split from.
+    /// The values that fields must have for this bundle to be enabled, beyond the values that the bundle it was split from requires.
     pub(super) needs: Vec<(Field, u16)>,
     /// The bundles that replace it, or `None` if it cannot be split. It is set by [`Plan::split`].
     pub(super) parts: OnceLock<Option<Vec<Bundle>>>,
 }
 
-/// A group of the model, or a part of one.
+/// A group of the model, or a part of a group that the compiler has split.
 #[derive(Clone, Debug)]
 pub(super) struct Member {
+    /// The index of the group in the model.
     pub(super) index: usize,
     pub(super) part: Option<Part>,
     pub(super) group: Group,
@@ -79,7 +95,7 @@ pub(super) struct Member {
     reads: Reads,
     /// The bits that it may write.
     pub(super) writes: Vec<u64>,
-    /// The stored slots that it may write, although the bundle's key lacks their exact values.
+    /// The stored slots that it may write, although the bundle's key does not have their exact values.
     pub(super) blind_writes: Vec<Field>,
 }
 
@@ -102,13 +118,13 @@ pub(super) struct Tick {
     pub(super) lookup: Lookup,
 }
 
-/// How many bits a bundle's mask may exceed its widest group's.
+/// The number of bits by which a bundle's key may exceed the key of its widest group. This and the next two limits affect only speed.
 const BUNDLE_SLACK_BITS: u32 = 6;
 
-/// Maximum width of merged tick parts.
+/// Parts of the tick are cached together while their key has at most this many bits.
 const MAX_TICK_BITS: u32 = 12;
 
-/// Maximum width of merged urgency conditions.
+/// Urgency conditions are cached together while their key has at most this many bits.
 const MAX_URGENCY_BITS: u32 = 18;
 
 #[derive(Debug)]
@@ -124,7 +140,7 @@ struct Builder {
 }
 
 impl Plan {
-    /// Adds its tables to the cache.
+    /// Builds the plan, and adds its tables to the cache.
     pub(super) fn new(
         system: &Arc<dyn NextState>,
         compiled: Option<Arc<Compiled>>,
@@ -186,6 +202,7 @@ impl Plan {
                 let needs = member.group.needs.iter();
                 let further = needs.filter(|it| !bundle.members[0].group.needs.contains(it));
                 Bundle {
+                    // Each need is a slot and the value that it must have.
                     needs: further
                         .filter_map(|it| Some((builder.packing.field(it.0)?, it.1)))
                         .collect(),
@@ -223,6 +240,7 @@ impl Plan {
 }
 
 impl Builder {
+    /// Adds a cache table whose key has the given reads, apart from the `violated` slot.
     fn lookup(&self, reads: &Reads) -> Lookup {
         let mut mask = self.timers.key_mask(reads);
         for (bits, violated) in mask.iter_mut().zip(self.violated.iter().cycle()) {
@@ -261,6 +279,7 @@ impl Builder {
             all => all,
         };
         let recurring = self.system.recurring_urgencies();
+        // Each item has the indices of some conditions, whether they recur, and the mask of their reads.
         let mut merged: Vec<(Vec<usize>, bool, Vec<u64>)> = Vec::new();
         for (number, reads) in all.iter().enumerate() {
             let (mask, recurs) = (self.reads(reads), recurring.contains(&number));
@@ -283,6 +302,7 @@ impl Builder {
     }
 
     fn ticks(&self) -> Vec<Tick> {
+        // Each item has the indices of some parts, and the mask of their slots.
         let mut merged: Vec<(SlotSet, Vec<u64>)> = Vec::new();
         for (number, part) in (0..).zip(self.system.parts()) {
             let mask = self.packing.mask(&part.slots);
@@ -312,7 +332,7 @@ impl Builder {
         let conjuncts = |member: &Member| member.group.needs.iter().copied().into_set();
         let system = self.compiled.as_deref().map(Compiled::system);
         let mut analysis = system.map(|system| (system, Analysis::new(system, &system.derived)));
-        // The members, their reads, and the bits of the widest key.
+        // Each item has the members of a bundle, their combined reads, and the number of bits in the widest member's key.
         let mut merged: Vec<(Vec<Member>, Reads, u32)> = Vec::new();
         for (index, group) in self.system.groups().iter().enumerate() {
             let compiled = self.compiled.as_ref().filter(|_| self.invariant.is_some());
@@ -361,6 +381,7 @@ impl Builder {
         self.member(index, Some(part), group, &tested)
     }
 
+    /// `tested_timers` are the timers of which the group needs only the coarse value.
     fn member(
         &self,
         index: usize,
@@ -432,6 +453,7 @@ impl Builder {
     }
 }
 
+/// The number of bits that a mask selects.
 fn count(mask: &[u64]) -> u32 {
     mask.iter().map(|bits| bits.count_ones()).sum()
 }

@@ -1,5 +1,13 @@
-//! One part of the set of roots. A hash of a root selects its shard, and replaces the root's lowest bits. So a shard
-//! does not store those bits, and it grows and widens its keys independently of the others.
+//! One *shard* (part) of the set of visited states.
+//!
+//! A state is stored as its *root*, a 64-bit number that identifies it. With tree compression, a root is two 32-bit indices,
+//! its *halves*, and `Widths` says how many bits the low half (`.0`) and the high half (`.1`) need. With a flat table, a root is a
+//! single index. A state is *pending* if the search has reached it only by a fault and may still find a cheaper path, and otherwise
+//! it is *settled*.
+//!
+//! A hash of a root selects its shard, and replaces the root's lowest bits. So a shard does not store those bits. The bits that it
+//! does store are the root's *key*. Each shard grows, and *widens* its keys when the indices get larger, independently of the other
+//! shards.
 
 use std::hint::select_unpredictable;
 use std::sync::Arc;
@@ -13,6 +21,7 @@ use crate::Limit;
 /// The map from roots to shards.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Sharding {
+    /// There are `1 << bits` shards.
     bits: u32,
 }
 
@@ -24,7 +33,8 @@ const MAX_SHARD_BITS: u32 = 8;
 const SPARE_BITS: u32 = 1;
 
 impl Sharding {
-    /// With two shards for each thread, a thread soon finds its shard unlocked.
+    /// Chooses the number of shards. With two shards for each thread, a thread soon finds its shard unlocked. There are more shards
+    /// if a root would otherwise be too wide for a key.
     pub(super) fn new(threads: usize, root: Widths) -> Sharding {
         let for_threads = (2 * threads).next_power_of_two().ilog2();
         let bits = for_threads.max(root.total().saturating_sub(MAX_KEY_BITS));
@@ -45,11 +55,12 @@ impl Sharding {
 
     #[inline]
     fn hash(self, high: u64) -> u64 {
+        // This is Fibonacci hashing: the factor is 2^64 divided by the golden ratio.
         high.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> (u64::BITS - self.bits)
     }
 }
 
-/// Aligned so that shards share no cache line.
+/// One shard. It is aligned so that two shards never share a cache line.
 #[derive(Debug)]
 #[repr(align(128))]
 pub(super) struct Shard {
@@ -65,7 +76,7 @@ enum Set {
     Dense(Vec<Presence>),
 }
 
-/// A lookup that is prepared.
+/// A prepared lookup. In a dense set, preparing it already finds the position.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Query {
     Compact(compact_set::Query),
@@ -85,6 +96,7 @@ impl Keys {
         Keys {
             sharding,
             shard,
+            // The low half must have at least the bits that the shard's number replaces.
             widths: Widths(widths.0.max(sharding.bits), widths.1),
         }
     }
@@ -135,6 +147,7 @@ impl Shard {
         budget: &Arc<Budget>,
     ) -> Shard {
         let keys = Keys::new(sharding, index as u64, root);
+        // The second argument, from 0 to 7, makes the shards grow at different sizes.
         let set = CompactSet::new(keys.bits(), (index as u64 * 8) >> sharding.bits);
         let mut claim = Claim::new(budget);
         // If this exceeds the budget, the next claim fails too.
@@ -152,8 +165,8 @@ impl Shard {
         }
     }
 
-    /// Inserts roots, each with the faults of its transition, and writes what it knew of each. A fault makes a new state
-    /// pending.
+    /// Inserts roots, each with the number of faults of the transition that reached it, and records in `before` what the shard knew
+    /// of each. A fault makes a new state pending.
     #[inline]
     pub(super) fn insert(
         &mut self,
@@ -161,6 +174,7 @@ impl Shard {
         before: &mut Vec<Presence>,
     ) -> Result<(), Limit> {
         let Shard { keys, set, claim } = self;
+        // The bitwise OR of all roots is as wide as the widest root.
         let all = roots.iter().fold(0, |all, (root, _)| all | root);
         before.resize(roots.len(), Presence::Absent);
         match set {

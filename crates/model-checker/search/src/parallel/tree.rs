@@ -1,9 +1,13 @@
 //! Tree compression of states (Laarman, van de Pol and Weber, "Parallel Recursive State Compression for Free", 2011).
 //!
-//! A state is split recursively, first at [`Packing::half`]. Every word and every pair of child indices is interned in
-//! the table of its *part*. The top pair, the *root*, identifies the state. A one-word state is its own root.
+//! A packed state is a list of 64-bit words, which is split recursively, first at [`Packing::half`]. The words and the inner nodes of
+//! the resulting binary tree are the state's *parts*. Each part has a table that *interns* its values, that is, stores each distinct
+//! value once and gives it an index. The value of an inner node is the pair of its children's indices. The top pair, the *root*,
+//! identifies the state. A one-word state is its own root. To *unfold* a root is to decompress it.
 //!
-//! A transition changes few parts. The others keep the indices that they have in its source, and are not looked up.
+//! Parts are numbered, first the words and then the inner nodes. A `(usize, usize)` is the numbers of a node's left and right child.
+//!
+//! A transition changes few parts. The other parts keep the indices that they have in the transition's source, and are not looked up.
 
 use std::ops::Range;
 use std::slice::from_mut;
@@ -20,7 +24,7 @@ use crate::Limit;
 /// An encoded state. In a tree, it has the indices of the state's halves, or is the state's only word.
 pub(super) type Root = u64;
 
-/// The bits that some roots need for their low and their high 32 bits.
+/// The number of bits that some roots need in their low 32-bit half (`.0`) and in their high half (`.1`).
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Widths(pub(super) u32, pub(super) u32);
 
@@ -34,13 +38,14 @@ impl Widths {
         self.0 + self.1
     }
 
+    /// Whether both halves of the root fit into these widths.
     #[inline]
     pub(super) fn holds(self, root: Root) -> bool {
         let (low, high) = split(root);
         u64::from(low) >> self.0 | u64::from(high) >> self.1 == 0
     }
 
-    /// Closes the gap between the halves of a root that it holds.
+    /// Removes the unused bits between the halves of a root. The root must fit into these widths.
     #[inline]
     pub(super) fn pack(self, root: Root) -> u64 {
         let (low, high) = split(root);
@@ -58,13 +63,15 @@ impl Widths {
 pub(super) struct Tree {
     shape: Shape,
     root_bits: Widths,
-    /// One table per word, then one per inner node. A one-word state needs none.
+    /// One table per word, then one per inner node, together with the memory that they have claimed from the budget. A one-word state
+    /// does not need tables.
     tables: RwLock<(Vec<Interner<1>>, Claim)>,
 }
 
 /// The width that an index is assumed to need at first.
 const INITIAL_INDEX_BITS: u32 = 12;
 
+/// The form of the tree, which is the same for all states.
 #[derive(Debug)]
 struct Shape {
     words: usize,
@@ -74,7 +81,7 @@ struct Shape {
     root: (usize, usize),
 }
 
-/// One thread's buffers for compressing states in one tree, which goes table by table.
+/// One thread's buffers for compressing a batch of states in one tree. The batch is compressed one table at a time.
 #[derive(Debug, Default)]
 pub(super) struct Scratch {
     /// For each part, its value and its index in each state that was last unfolded.
@@ -114,7 +121,8 @@ impl<'a> States<'a> {
 }
 
 impl Changes {
-    /// Lists the values that differ from their source's, and returns their count. Writes the index of each other value.
+    /// Lists the values of one part that differ from the value in the transition's source, and returns their count. Every other value
+    /// gets its source's index in `numbers`.
     #[inline(never)]
     fn list(
         &mut self,
@@ -157,8 +165,8 @@ impl Scratch {
         }
     }
 
-    /// Writes the roots of states. `look_up` gets a part, values and the reserved indices, and writes the values' indices.
-    /// If it fails, that part is returned.
+    /// Writes the roots of states. `look_up` gets a part, its values and the reserved indices, and writes the values' indices. If the
+    /// table of a part is full, the error is the number of that part.
     #[inline]
     fn compress(
         &mut self,
@@ -236,7 +244,7 @@ impl Tree {
         }
     }
 
-    /// The widths to expect of roots. Those of indices grow beyond them.
+    /// The widths to expect of roots. If the halves are indices, they outgrow these widths as the tables fill.
     pub(super) fn root_bits(&self) -> Widths {
         self.root_bits
     }
@@ -307,7 +315,7 @@ impl Tree {
         }
     }
 
-    /// Compresses states.
+    /// Compresses states, and adds their new values to the tables. If a table is full, it grows, and the batch is compressed again.
     pub(super) fn intern<'a>(
         &self,
         states: States<'_>,

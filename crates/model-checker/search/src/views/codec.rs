@@ -1,7 +1,15 @@
 //! Translates between the slots of a compiled model and the fields of an abstract state.
 //!
-//! Most fields are slots. The others replace slots whose value depends on all clients, so that a client can be left
-//! out by dropping its fields.
+//! A proof for any number of clients works on abstract states, which have the global state and only a few clients (see `mod.rs`).
+//! A *slot* is one variable of the compiled model. Most *fields* are slots. The other fields replace slots whose value depends on all
+//! clients, so that a client can be left out by dropping its fields.
+//!
+//! - A field's *sort* says what kind of value it holds. Of names, ids, counters, grants and places, only equality or order matters.
+//!   Their values start at `FIRST` in an abstract state, and *normalisation* renumbers them. In a slot, all but counters start at 1,
+//!   and 0 means none.
+//! - A *hidden* client is a client that the abstract state leaves out, although a variable may name it.
+//! - The *open queue* is a queue of clients of which only the head and the places of the visible clients are kept.
+//! - A *grant* is one period in which a client has the lock. A grant is *overtaken* if a write has been made under a later grant.
 
 use fencepost_compiler::Compiled;
 use fencepost_language::program::ClientId;
@@ -22,17 +30,20 @@ enum Field {
     Head,
     /// The place of a client in the open queue.
     Place(ClientId),
-    /// The latest grant in the order with this index, whether or not anything is still under it.
+    /// The latest grant in the order with this index, whether or not any client, thread or message still uses that grant.
     Latest(usize),
-    /// Whether the grant in the first slot is older than that of a write, given the highest such grant.
+    /// Whether a grant is overtaken. The first slot has the grant's rank, and the second has the highest rank that is overtaken.
     IsOvertaken(usize, usize),
 }
 
 /// The slots for the order of one lock's grants.
 #[derive(Debug)]
 struct Order {
+    /// The slots with the rank of the grant of each client, thread, handler and message. Rank 1 is the oldest grant in use.
     ranks: Vec<usize>,
+    /// The slot that says whether the highest rank is the latest grant.
     newest: usize,
+    /// For each guarded value, the slot with the highest rank that is overtaken.
     overtaken: Vec<usize>,
 }
 
@@ -42,11 +53,12 @@ impl Order {
     }
 }
 
-/// The fields of the first few clients of a compiled model. Its other clients only lend their names.
+/// The fields of the first few clients of a compiled model. Its other clients exist only so that variables can name them.
 #[derive(Debug)]
 pub(super) struct Codec {
     pub(super) shape: Shape,
     pub(super) queue: Option<QueueSlots>,
+    /// The global fields, and then the fields of each client. Each has its source (`.0`) and its sort (`.1`).
     fields: Vec<(Field, Sort)>,
     orders: Vec<Order>,
     initial: Vec<u16>,
@@ -86,7 +98,7 @@ impl Codec {
         Ok(codec)
     }
 
-    /// Appends the fields of a client, or the global ones, and returns their sorts.
+    /// Appends the fields of a client, or the global fields if `client` is `None`, and returns their sorts.
     fn add_fields(
         &mut self,
         model: &Compiled,
@@ -113,6 +125,7 @@ impl Codec {
                 fields.extend(of_order);
                 continue;
             }
+            // The numbers in these patterns are the offsets with which the values are stored. Other offsets are not supported.
             let sort = match slot.meaning {
                 SlotType::Plain | SlotType::Server(..) => Sort::Plain(slot.most),
                 SlotType::Client(1) => Sort::Name,
@@ -162,6 +175,7 @@ impl Codec {
             }
             (Field::Latest(order), _) => {
                 let order = &self.orders[order];
+                // If no slot has the latest grant, that grant lies just above the highest rank.
                 shifted((order.highest(state) + 1 - state[order.newest]).max(1))
             }
             (Field::IsOvertaken(rank, highest), _) => {
@@ -174,9 +188,11 @@ impl Codec {
     /// A state of the compiled model for a normalised abstract state. Each hidden name becomes another client.
     pub(super) fn encode(&self, values: &[u16]) -> Vec<u16> {
         let fields = || self.fields.iter().copied().zip(values.iter().copied());
+        // Each item is a field with its sort, and then the field's value. The visible clients get the first numbers.
         let own = fields().filter(|it| matches!(it.0.0, Field::Name(_)));
         let mut names: SmallVec<u16, 16> = own.map(|it| it.1).collect();
         let mut state = self.initial.clone();
+        // The members of the open queue, each as its place and its client.
         let mut members = SmallVec::<(u16, u16), 4>::new();
         for ((field, sort), value) in fields() {
             let value = match sort {
@@ -205,6 +221,7 @@ impl Codec {
                 _ => {}
             }
         }
+        // These fields depend on the ranks, so they are written after all slots.
         for ((field, _), value) in fields() {
             match field {
                 Field::Latest(order) => {

@@ -1,7 +1,8 @@
 //! Proofs for any number of identical clients, by view abstraction (Abdulla, Haziza and Holík).
 //!
-//! A *view* is the global state and two clients; the others are *hidden*. [`prove`] computes a set of views that has
-//! every projection of every reachable state, for every number of clients.
+//! A *view* is the global state and two clients, its *members*. All other clients are *hidden*, and are also called *outsiders*.
+//! [`prove`] computes a set of views that has every projection of every reachable state onto two clients, for every number of
+//! clients. That set is the *closure*. The *actor* of a step is the client that takes it.
 //!
 //! | Module | Job |
 //! |---|---|
@@ -15,8 +16,8 @@
 //!
 //! # The abstraction
 //!
-//! Of names and ids a view keeps which are equal, and of counters, grants and places in a queue their order. The set
-//! of views is closed under these rules:
+//! For names and ids, a view keeps only which of them are equal. For counters, grants (periods in which a client has the lock) and
+//! places in a queue, it keeps only their order. The set of views is closed under these rules:
 //!
 //! 1. A client of a view takes a step, or a step without a client happens: a tick, or a server's rule, action or
 //!    fault.
@@ -35,7 +36,8 @@
 //! contains its actor, with the same result; a step without an actor is possible in every view.* By induction, every
 //! projection of every reachable state is then a view, since the second rule combines the two views that contain the
 //! actor. A violation, a run-time error or a cutoff involves the actor and at most one other client, so it occurs in
-//! a view too. The converse fails: a view can be spurious, so the abstraction never reports a violation.
+//! a view too. (A *cutoff* is a reason why a search leaves out executions, such as a full connection.) The converse fails: a view can
+//! be spurious, so the abstraction never reports a violation.
 
 mod closure;
 mod codec;
@@ -161,6 +163,7 @@ pub fn prove(
     prove_as_given(with_clients, asked, limits, meter)
 }
 
+/// Tries the proofs on the programs of `with_clients`, without replacing their pauses.
 fn prove_as_given(
     with_clients: &dyn Fn(usize) -> Option<Arc<Program>>,
     asked: CheckSet,
@@ -178,6 +181,7 @@ fn prove_as_given(
         )
     };
     let internal = |message| Failure::new(Cause::Internal, format!("view abstraction: {message}"));
+    // From the outside in, the three results are those of the deadline, of the guard against panics, and of the search.
     match Deadline::new(limits, Instant::now()).run(search) {
         Ok(Ok(Ok(()))) => {}
         Ok(Ok(Err(Obstacle::Unsupported(construct)))) => findings.unsupported = Some(construct),
@@ -188,9 +192,10 @@ fn prove_as_given(
     Ok(findings)
 }
 
+/// Why a search ended without a proof.
 enum Obstacle {
     Unsupported(Unsupported),
-    /// Real clients contradict the views.
+    /// A state of real clients contradicts the views, which is a bug in the checker.
     Mismatch(String),
     Limit(Limit),
 }
@@ -232,7 +237,7 @@ impl Family {
         })
     }
 
-    /// An empty closure, and the models of three and four real clients.
+    /// Returns an empty closure, and the compiled models of three and four real clients.
     fn compile(&self, asked: CheckSet) -> Result<(Closure, [Instance; 2]), Unsupported> {
         let [two, three, four] = &self.programs;
         let pair = Pair::new(two, &self.scope, asked)?;
@@ -262,6 +267,7 @@ fn search(
     result: &mut ViewFindings,
 ) -> Result<(), Obstacle> {
     let mut given = Family::new(with_clients)?;
+    // The queues of notifications are exact at first. If a queue overflows, handlers that may run any number of times replace them.
     let mut notices: fn(&Program) -> Option<Program> = Program::without_merged_notices;
     let mut can_repeat_handlers = given.derived(Program::with_repeated_handlers).is_some();
     while !asked.is_empty() {
@@ -287,6 +293,8 @@ fn search(
             };
             (closed, end)
         });
+        // `lost` has the properties that this closure cannot prove. If a cutoff can be avoided, the search is repeated with a
+        // changed program.
         let lost = closed.map_err(Obstacle::Limit)??;
         if findings.cutoffs.contains(&Cutoff::ForgottenGrant)
             && let Some(keeping) = given.derived(Program::with_kept_grants)
@@ -305,6 +313,7 @@ fn search(
                 .filter(|it| findings.verdict(*it, &[]).is_proof());
             result.proved_if_time_passes = proved.collect();
             result.cutoffs.extend(&findings.cutoffs);
+            // The proofs become unconditional only if no number of clients can keep time from passing.
             traps::exclude(closure.candidates)?;
             result.proved = result.proved_if_time_passes;
             let queue = given.scope.queue.iter();

@@ -1,6 +1,14 @@
 //! The steps of a view: the compiled model's successor function, on two clients and stand-ins for the hidden ones.
 //!
-//! A *view* is the global state together with two clients. All other clients are *hidden*.
+//! A *view* is the global state together with two clients. All other clients are *hidden*. A *stand-in* is a client without code,
+//! which exists so that a variable can name a hidden client.
+//!
+//! - A *field* is one value of a view, and its *sort* is the kind of that value, such as a client's name or a counter.
+//! - A *group* is one command of the compiled model. Its *actor* is the client that takes the step, if there is such a client.
+//! - The *open queue* is a queue of clients of which a view keeps only the head and the places of its own two clients. A *closed*
+//!   queue is kept whole.
+//! - The *tick* is the transition that advances time. It is blocked while something is *urgent*. A *trap* is a set of states in which
+//!   urgent steps *recur* forever, so that time stops.
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -43,13 +51,15 @@ impl Instance {
         }
     }
 
+    /// Compiles the program. Only its first `clients` clients get fields.
     fn of_first(
         clients: usize,
         program: &Arc<Program>,
         scope: &Scope,
         asked: CheckSet,
     ) -> Result<Instance, Unsupported> {
-        // A derived promise would be a hidden client's, and make it a party to violations.
+        // Each server's promise of the lock is stored instead of derived. A derived promise could be a hidden client's, and would
+        // make that client a party to violations.
         let options = Options {
             derives_promises: false,
             ..Options::default()
@@ -61,7 +71,7 @@ impl Instance {
         Ok(Instance { model, codec })
     }
 
-    /// A quick test that rules most groups out.
+    /// A quick test that rules out most of the groups that are not enabled.
     pub(super) fn may_fire(&self, group: usize, state: &[u16]) -> bool {
         let mut needs = self.model.groups()[group].needs.iter();
         needs.all(|(slot, value)| state[usize::from(*slot)] == *value)
@@ -107,7 +117,7 @@ pub(super) struct Step {
     pub(super) is_instant: bool,
     /// Whether it is possible whatever the hidden clients are.
     pub(super) is_certain: bool,
-    /// The length of the open queue, compared with that before.
+    /// How the length of the open queue compares with its length before the step.
     pub(super) queue: Ordering,
 }
 
@@ -117,6 +127,7 @@ pub(super) struct Pair {
     pub(super) instance: Instance,
     /// The transition groups of the second client, and the groups that have no acting client.
     groups: Vec<Group>,
+    /// Why a queue of clients is closed. It is reported instead of a run-time error, which may be the overflow of that queue.
     closed_queue: Option<Unsupported>,
     may_stop_time: bool,
 }
@@ -129,6 +140,7 @@ impl Pair {
         asked: CheckSet,
     ) -> Result<Pair, Unsupported> {
         let shape = Instance::new(program, scope, asked)?.codec.shape;
+        // There must be enough stand-ins for every field to hold a different hidden name or id.
         let mut stand_ins = 0;
         for (sort, fields) in Normaliser::new(&shape.sorts(2)).sorts {
             if fields.len() > MAX_FIELDS {
@@ -137,6 +149,7 @@ impl Pair {
                 )));
             }
             stand_ins = stand_ins.max(match sort {
+                // Two of these fields are the names of the view's own clients. The open queue can get one more hidden member.
                 Sort::Name => fields.len() - 2 + usize::from(scope.queue.is_some()),
                 // Each client has a pool, half of which is kept for new ids.
                 Sort::Id => fields.len() / usize::from(IDS_PER_POOL / 2 - 1),
@@ -166,7 +179,8 @@ impl Pair {
         })
     }
 
-    /// A view as a possible part of a trap, without its steps. `None` if all that is urgent in it cannot recur.
+    /// A view as a possible part of a trap, without its steps. Returns `None` if time cannot stop in the model, or if the view has
+    /// urgent conditions and none of them can recur.
     pub(super) fn candidate(&self, state: &[u16]) -> Option<Candidate> {
         let model = &self.instance.model;
         let is_due = |recurs: bool| {
@@ -231,6 +245,7 @@ impl Pair {
                 ..self.step(group.has_actor.then_some(group.index), target)
             });
         });
+        // Counters are stored by their order, which is inexact if a counter other than the highest is incremented.
         if model.has_lagged() {
             return Err(self.inexact_counter());
         }
@@ -245,14 +260,15 @@ impl Pair {
         }
     }
 
-    /// The state with one more hidden client, named already or not, directly behind the head of the open queue.
+    /// The versions of the state with one more hidden client, named already or not, directly behind the head of the open queue.
     ///
-    /// That is where the next head is, and a search finds a member there if it finds it anywhere.
+    /// That place is enough: the next head is there, and if a search of the queue finds a member anywhere, it finds the member there.
     fn with_longer_queue(&self, state: &[u16]) -> Vec<Vec<u16>> {
         let codec = &self.instance.codec;
         let Some(queue) = codec.queue.filter(|it| !it.members(state).is_empty()) else {
             return Vec::new();
         };
+        // Clients are numbered from 1, and the first two belong to the view. The last number is a client that nothing names yet.
         let hidden = 3..=codec.last_name(state) + 1;
         let with = |member| {
             let mut longer = state.to_vec();

@@ -1,7 +1,14 @@
-//! The list of accepted constructs.
+//! The constructs that a model may use if it is to be proved for any number of clients.
 //!
-//! Together they ensure that a step depends only on the global state and on its actor, and that its effect on another
-//! client depends only on those and on that client. A construct that is not listed here is rejected.
+//! The proof works on *views*, each of which is the global state and two clients (see `mod.rs`). All other clients are *hidden*.
+//! The *actor* of a step is the client that takes it, or on whose behalf a server takes it. A *site* is a line or condition of the
+//! model's code, and a *place* is a variable or a part of a variable. A *grant* is one period in which a client has the lock,
+//! a *promise* is one server's lease to a client, and a *belief* is a client's own view that it holds the lock. A *notice* is a
+//! notification from a server. An *open* queue is a queue of clients of which a view keeps only the head and the places of its own
+//! clients.
+//!
+//! Together, the accepted constructs ensure that a step depends only on the global state and on its actor. They also ensure that its
+//! effect on another client depends only on those two and on that client. A construct that is not listed here is rejected.
 //!
 //! - **Clients of one kind, each on its own node.** They pass the conditions of symmetry reduction. The programs for
 //!   two, three and four clients have the same code, and the same slots per client.
@@ -11,8 +18,8 @@
 //!   has their exact values. A count of clients grows through hidden clients too, until it is capped or overflows.
 //! - **Variables that name a client, and ids.** Only equality is observable. A view records which hidden names are
 //!   equal, and an id's creator does not matter.
-//! - **Counters.** Only their order is observable. A counter that is raised below another one is seen in the view
-//!   that has both.
+//! - **Counters.** Only their order is observable. If a counter is incremented while another counter is higher, the view that has
+//!   both counters shows it.
 //! - **A server's table per client.** A step reads only the entry of its actor: the caller, or the client of `for any
 //!   client`. It may assign any entry, which affects that client alone.
 //! - **Notices.** Delivery changes only the recipient. If a queue overflows, the search is repeated with handlers
@@ -47,7 +54,7 @@ use super::Unsupported;
 use super::queue::{self, OpenQueue};
 use super::sites::{self, Site, is_local};
 
-/// The name of a construct that is not accepted.
+/// The result of a check. The error is the name of a construct that is not accepted.
 type Verdict = Result<(), &'static str>;
 
 /// What the abstraction must know about an accepted program.
@@ -59,7 +66,7 @@ pub(super) struct Scope {
 }
 
 impl Scope {
-    /// `others` are the same model with other numbers of clients.
+    /// Checks that the program uses only accepted constructs. `others` are the same model with other numbers of clients.
     pub(super) fn of(program: &Program, others: &[&Program]) -> Result<Scope, Unsupported> {
         check_environment(program).map_err(Unsupported::new)?;
         let (queue, closed_queue) = match OpenQueue::of(program) {
@@ -98,6 +105,7 @@ fn require(condition: bool, otherwise: &'static str) -> Verdict {
     condition.then_some(()).ok_or(otherwise)
 }
 
+/// Checks the parts of the model other than its code: its time, clients, partitions and abstractions.
 fn check_environment(program: &Program) -> Verdict {
     require(program.timing.is_none(), "a model that sets `time.step`")?;
     require(program.properties.selected.is_none(), "a user property")?;
@@ -224,9 +232,9 @@ fn hands_over(site: &Site<'_>) -> bool {
 
 /// The conditions for a program that hands locks over.
 ///
-/// A view lacks the promise to a hidden client, which decides whether a grant to it is new or a renewal. With one field
-/// and plain promises, a grant is new unless the field names that client already, and then no other client has the
-/// latest grant anyway. With one grant per step, the recipient's grant is still the latest after it.
+/// A view does not have the promise to a hidden client, which decides whether a grant to that client is new or a renewal. With one
+/// field and plain promises, a grant is new unless the field names that client already, and then no other client has the latest grant
+/// anyway. With one grant per step, the recipient's grant is still the latest after the step.
 fn check_grants(program: &Program, sites: &[Site<'_>]) -> Result<(), Unsupported> {
     const WHERE: &str = "where a lock can be granted to a client other than the caller";
     for site in sites {
@@ -290,6 +298,7 @@ fn check_expr(expr: &Expr) -> Verdict {
     }
 }
 
+/// The expressions with which a place indexes tables that have an entry per client.
 pub(super) fn client_indexes(place: &Place) -> impl Iterator<Item = &Expr> {
     place.path.iter().filter_map(|step| match step {
         PathStep::Index(index, Domain::Client) => Some(index),
@@ -310,6 +319,7 @@ fn check_place(program: &Program, site: &Site<'_>, place: &Place, access: Access
         "a whole table of all clients",
     )?;
     let indexes = client_indexes(place).count();
+    // A server's variable or a shared variable may have one client index. Any other variable must not have any.
     require(
         indexes <= usize::from(matches!(place.base, Base::Server(_) | Base::Shared(_))),
         "a table of pairs of clients, or a client's table of all clients",
@@ -360,7 +370,8 @@ fn check_type(ty: &Type) -> Verdict {
     }
 }
 
-/// A loop over all clients is unrolled, so it can count them without naming one.
+/// Checks that the code does not depend on the number of clients. A loop over all clients is unrolled, so it could count the clients
+/// without naming any of them.
 fn check_same_code(program: &Program, other: &Program) -> Result<(), Unsupported> {
     const CONSTRUCT: &str = "code that depends on the number of clients";
     // The conditions of user properties are not reachable code, and may differ.
@@ -368,7 +379,7 @@ fn check_same_code(program: &Program, other: &Program) -> Result<(), Unsupported
     let mut is_same = reachable == other.reachable_codes();
     for id in reachable.intersection(&other.reachable_codes()) {
         let [a, b] = [program, other].map(|it| &it.codes[*id]);
-        // Jumps differ too, but they would point to the wrong line.
+        // The targets of jumps differ too, but an error at a jump would point to the wrong line.
         let differs = |pc: &usize| {
             let line = &a.lines[*pc];
             a.spans.get(*pc) != b.spans.get(*pc)

@@ -1,7 +1,11 @@
-//! The parts of the automaton in which a run that violates a liveness property could stay for ever.
+//! The parts of the timed automaton in which a run that violates a liveness property could stay forever.
 //!
-//! Every step here only removes locations and edges that no fault-free run with diverging time passes infinitely
-//! often. If nothing is left, the property holds. What is left need not contain such a run.
+//! A *location* is a state without the ages of its timers, and a *zone* is a set of such ages. A location has *facts* and an edge
+//! has *marks*, which are bit sets of the things that liveness properties test. An *acceptance condition* describes the violating
+//! runs. It allows only some locations and edges, and has *requirements* that the run must meet again and again.
+//!
+//! Every step here only removes locations and edges that a run without faults, in which time grows without bound, cannot pass
+//! infinitely often. If nothing is left, the property holds. What is left is only a *candidate*, and may not contain such a run.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::ops::Index;
@@ -16,12 +20,12 @@ use super::conditions::Condition;
 use super::edge::{Edge, EdgeId, Effect, LocationId};
 use super::reach::{Join, Reach};
 
-/// What is known of each reachable location.
+/// What is known of each location, indexed by its id. A location that has not been reached has `None`.
 #[derive(Default)]
 pub(super) struct Facts(Vec<Option<Known>>);
 
 impl Facts {
-    /// The facts of all that a search has reached, without a bound on the faults.
+    /// The facts of all locations that a search has reached. Their lower bounds on the faults are left at 0.
     pub(super) fn of(automaton: &mut Automaton, reach: &Reach) -> Facts {
         let known = |at| reach.has_reached(at).then(Known::default);
         let mut facts = Facts((0..automaton.locations()).map(known).collect());
@@ -97,6 +101,7 @@ impl Acceptance<'_> {
 
     /// The requirements that entering a location with these marks does not meet, one bit each.
     pub(super) fn unmet(&self, automaton: &Automaton, at: LocationId, marks: u32) -> u128 {
+        // A location in which time may pass counts as a tick.
         let marks = marks
             | if automaton.may_wait(at) {
                 marks::TICK
@@ -110,6 +115,7 @@ impl Acceptance<'_> {
             .iter()
             .map(|it| (*it, 0))
             .chain(self.condition.rest.fair.iter().copied());
+        // Each requirement is a pair of marks and facts, and any one of those bits meets it.
         required.fold(0, |unmet, it| {
             unmet << 1 | u128::from(it.0 & marks == 0 && it.1 & self.facts[at].facts == 0)
         })
@@ -148,6 +154,7 @@ impl Acceptance<'_> {
         while let Some(graph) = open.pop() {
             for mut part in graph.strongly_connected(automaton) {
                 crate::cancel::checkpoint();
+                // The first test covers a run that stays in one location without taking any edge.
                 if self.unmet(automaton, part.locations[0], 0) == 0
                     || self.accepts(automaton, &part.edges)
                 {
@@ -164,7 +171,8 @@ impl Acceptance<'_> {
 
     /// Removes edges whose timing does not let them recur, and splits the rest again.
     ///
-    /// An edge that recurs is taken after any number of other edges of its class. `rounds` is that number.
+    /// A *class* is the set of edges that end the same timer and have the same marks. An edge that recurs is taken after any number
+    /// of other edges of its class, and `rounds` is the number that is tested.
     pub(super) fn refine(
         &self,
         automaton: &mut Automaton,
@@ -218,7 +226,7 @@ impl Component {
         self.edges.binary_search(&edge).is_ok()
     }
 
-    /// Each edge between two of its locations, with their positions.
+    /// Each edge between two of the component's locations, with the positions of its source and its target in `locations`.
     fn positioned_edges(&self, automaton: &Automaton) -> impl Iterator<Item = (EdgeId, u32, u32)> {
         let positions: HashMap<_, _, FixedState> =
             self.locations.iter().copied().zip(0..).collect();
@@ -229,7 +237,8 @@ impl Component {
         self.edges.iter().filter_map(ends)
     }
 
-    /// Leaves out single locations that have a timer and no edge to end it.
+    /// Splits the graph into its strongly connected components. It leaves out a single location that has a timer and no edge to end
+    /// that timer.
     fn strongly_connected(&self, automaton: &Automaton) -> Vec<Component> {
         let mut graph =
             DiGraph::<(), EdgeId>::with_capacity(self.locations.len(), self.edges.len());
@@ -263,11 +272,13 @@ impl Component {
         parts
     }
 
-    /// Removes the locations with a timer that no path in the component ends: time cannot pass its deadline.
+    /// Removes the locations with a timer that no path in the component ends, because time cannot pass that timer's deadline. Returns
+    /// whether any location was removed.
     fn remove_blocked(&mut self, automaton: &Automaton) -> bool {
         let counts = self.locations.iter().map(|it| automaton.timers(*it).len());
         let mut can_end = Vec::from_iter(counts.map(|it| vec![false; it]));
         let (mut incoming, mut waiting) = (vec![Vec::new(); can_end.len()], Vec::new());
+        // First find the timers that an edge ends directly. `carry` gives a timer's position after the edge, if it still runs.
         for (edge, from, to) in self.positioned_edges(automaton) {
             let (edge, from) = (&automaton.edges[edge], from as usize);
             incoming[to as usize].push((from, &edge.origins));
@@ -278,6 +289,7 @@ impl Component {
                 }
             }
         }
+        // Then follow these timers backwards. `origins` has each timer's position in the edge's source plus 1, or 0 if it starts.
         while let Some((at, timer)) = waiting.pop() {
             for (from, origins) in &incoming[at] {
                 if let Some(origin) = usize::from(origins[timer]).checked_sub(1)

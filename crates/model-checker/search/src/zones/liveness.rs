@@ -1,4 +1,13 @@
-//! Decides a liveness property: proved if no candidate component is left, violated if one yields a concrete lasso.
+//! Decides a liveness property of a model with real durations. The property is proved if no candidate component is left, and violated
+//! if a candidate yields a concrete lasso.
+//!
+//! - A *location* is a state without the ages of its timers, and a *zone* is a set of such ages.
+//! - A *candidate* is a strongly connected set of locations in which a violating run might stay forever. To *refine* it is to remove
+//!   the edges whose timing does not let them recur (see `components.rs`).
+//! - A *lasso* is the counterexample: a path, called the *stem*, to an *entry*, followed by a cycle with concrete delays.
+//! - `Loops` says which busy loops, such as polling, are *accelerated*, so that a thread may stay in them for any time. `Join` says
+//!   whether the zones of a location are merged into their hull or kept apart. Accelerating and merging are faster, but add behaviour
+//!   that may be *spurious*.
 
 use std::cell::Cell;
 use std::collections::HashMap;
@@ -20,7 +29,8 @@ use super::{Answer, concretise};
 use crate::Counterexample;
 use crate::hints::Loops;
 
-/// The attempts, each with more precise arguments for [`Acceptance::refine`] than the last.
+/// The attempts, each with more precise arguments for [`Acceptance::refine`] than the previous attempt. An attempt has the loops to
+/// accelerate, the way to join zones, and the number of rounds of refinement. The numbers are tuning choices.
 const ATTEMPTS: [(Loops, Join, usize); 4] = [
     (Loops::WithoutFaults, Join::Hull, 2),
     (Loops::WithoutFaults, Join::Union, 3),
@@ -31,10 +41,10 @@ const ATTEMPTS: [(Loops, Join, usize); 4] = [
 /// How many reachable zones are tried as the start of the cycle in one attempt.
 const MAX_ENTRIES: usize = 64;
 
-/// A component in which a run may meet a condition for ever.
+/// An acceptance condition (`.0`), which describes the violating runs, and a component (`.1`) in which a run may meet it forever.
 pub(super) type Candidate<'a> = (Acceptance<'a>, Component);
 
-/// `reachable` is a complete search.
+/// Makes all attempts to decide the property. `reachable` must be a complete search.
 pub(super) fn decide(
     automaton: &mut Automaton,
     property: CheckId,
@@ -76,7 +86,7 @@ pub(super) fn is_excluded(
     })
 }
 
-/// Whether the first attempt leaves nothing of the candidates. The smallest are tried first.
+/// Whether the first attempt removes all the candidates. The smallest candidates are tried first.
 fn are_spurious(
     automaton: &mut Automaton,
     mut candidates: Vec<Candidate<'_>>,
@@ -88,6 +98,7 @@ fn are_spurious(
     candidates.into_iter().all(is_spurious)
 }
 
+/// The candidates of all conditions, before any refinement.
 pub(super) fn candidates<'a>(
     automaton: &Automaton,
     conditions: &'a [Condition],
@@ -116,6 +127,7 @@ fn refine<'a>(
     refined
 }
 
+/// Alternates between refining the candidates and looking for a lasso in them, until the property is decided or no attempt is left.
 fn attempt(
     automaton: &mut Automaton,
     property: CheckId,
@@ -128,7 +140,8 @@ fn attempt(
         return Answer::Undecided;
     };
     let mut candidates = candidates(automaton, &conditions, reachable, facts);
-    // The exact conditions cost less than a second attempt.
+    // With renamed clients, the conditions are weaker versions that name no client. Searching again with the exact conditions costs
+    // less than a second attempt with the weaker conditions.
     if automaton.renames_clients() {
         return if are_spurious(automaton, candidates, reachable) {
             Answer::Impossible
@@ -191,6 +204,7 @@ fn refine_by_clocks<'a>(
     candidates
 }
 
+/// Looks for a stem to a candidate, and then for a cycle from there. It looks for the times of at most `max_cycles` cycles.
 fn find_lasso(
     automaton: &mut Automaton,
     candidates: &[Candidate<'_>],
@@ -200,6 +214,7 @@ fn find_lasso(
 ) -> Answer<Counterexample> {
     let lasso_budget = Cell::new(max_cycles);
     let mut by_location: HashMap<LocationId, Vec<_>> = HashMap::new();
+    // `min` becomes a lower bound on the faults that it takes to reach any candidate.
     let mut min = u32::MAX;
     for candidate in candidates {
         for at in &candidate.1.locations {
@@ -221,7 +236,8 @@ fn find_lasso(
     let cheapest = Order::Cheapest { min, max: u32::MAX };
     let (shortest, on_long_run) = (cycles::shortest as Search, cycles::on_long_run as Search);
     let without_waits = loops.min(Loops::WithoutWaits);
-    // Each with the zones that it may use for stems, and for cycles.
+    // Each search has the loops to accelerate, the order of its stems, the zones that it may use for stems, the function that closes
+    // a cycle, and the zones that it may use for cycles.
     let searches = [
         (loops, cheapest, BUDGET, shortest, BUDGET),
         (without_waits, cheapest, BUDGET, on_long_run, usize::MAX),

@@ -1,4 +1,11 @@
 //! Forward reachability over zones, as a fixed point. It keeps no paths.
+//!
+//! A *location* is a state of a model with real durations, without the ages of its timers. A *zone* is a set of such ages. One
+//! zone *subsumes* another if it allows everything that the other allows. The search adds the successors of each zone until every new
+//! zone is subsumed by a stored zone.
+//!
+//! An `Abstraction` chooses the over-approximation in which successors are computed. Time is normally measured in *true time*. With
+//! drifting clocks, a search can instead measure it on one clock, the *reference*.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
@@ -20,7 +27,7 @@ use crate::turn::Size;
 pub(super) enum Join {
     /// Into their convex hull. This over-approximates, and makes the order of independent events irrelevant.
     Hull,
-    /// Into the set of those that no other subsumes.
+    /// Into the set of the zones that no other zone subsumes.
     Union,
 }
 
@@ -28,7 +35,8 @@ pub(super) enum Join {
 #[derive(Clone)]
 pub(super) struct Part {
     zone: Zone,
-    /// A thread that the only pause has stopped. A hull across these would let two clients be late at once.
+    /// In a model that allows only one pause, the thread that this pause has stopped. A hull of zones with different such threads
+    /// would let two clients be late at the same time.
     delayed: Option<ThreadId>,
     /// The clock on which its time is measured, unless that is true time.
     reference: Option<u8>,
@@ -38,24 +46,26 @@ pub(super) struct Part {
 pub(super) struct Reach {
     pub(super) abstraction: Abstraction,
     join: Join,
-    /// Each zone, and whether it waits to be explored.
+    /// The zones of each location. Each is a pair of the part (`.0`) and whether it still waits to be explored (`.1`).
     stored: HashMap<LocationId, SmallVec<(Part, bool), 1>, foldhash::fast::FixedState>,
-    /// The finished search that this one continues. Its zones are copied when their location is reached again.
+    /// The finished search that this search continues. Its zones are copied when their location is reached again.
     earlier: Option<Rc<Reach>>,
     /// Whether new locations with few timers come first. That finds violations sooner, because most need little
     /// concurrency. Breadth-first order reaches the fixed point in fewer steps.
     pub(super) prefers_few_timers: bool,
-    /// The locations with waiting zones, by priority.
+    /// The locations with waiting zones, by priority. The lowest key goes first.
     waiting: BTreeMap<usize, VecDeque<LocationId>>,
     /// See [`Hints::revisits_last`](crate::Hints::revisits_last).
     pub(super) revisits_last: bool,
     /// With that hint, the known locations whose zones have grown.
     revisits: BTreeSet<LocationId>,
+    /// For each edge, whether the search has taken it.
     taken: Vec<bool>,
     /// Each edge that was taken in the time of a clock, with the number of that clock in its source.
     pub(super) references: BTreeSet<(EdgeId, u8)>,
+    /// The number of stored zones.
     pub(super) zones: usize,
-    /// At most so many pairs of zones were tested for subsumption.
+    /// An upper bound on the number of pairs of zones that were tested for subsumption.
     pub(super) comparisons: u64,
 }
 
@@ -145,14 +155,14 @@ impl Reach {
         (0..self.taken.len()).filter(|it| self.taken[*it])
     }
 
-    /// Forgets that it has taken any other edges.
+    /// Forgets that it has taken any edge outside `edges`.
     pub(super) fn keep_taken(&mut self, edges: &BTreeSet<EdgeId>) {
         for (edge, is_taken) in self.taken.iter_mut().enumerate() {
             *is_taken &= edges.contains(&edge);
         }
     }
 
-    /// Adds a zone, unless a known one subsumes it.
+    /// Adds a zone, unless a stored zone subsumes it.
     pub(super) fn add(&mut self, automaton: &Automaton, at: LocationId, zone: Zone) {
         let (delayed, reference) = (None, self.abstraction.rates.reference());
         self.add_part(
@@ -194,6 +204,7 @@ impl Reach {
                 .filter(|it| (it.0.delayed, it.0.reference) == kind);
             alike.for_each(|it| part.zone.join(&it.0.zone));
         }
+        // The location is queued unless it already has a waiting zone, and therefore is in the queue.
         if stored.iter().all(|it| !it.1) {
             if self.revisits_last && !stored.is_empty() {
                 self.revisits.insert(at);

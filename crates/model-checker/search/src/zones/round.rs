@@ -1,7 +1,17 @@
 //! One round of the zone engine, with the monitors of the properties that are still open.
 //!
-//! The zone engine searches timed models. A round computes an *over-approximation*, which contains every reachable location and
-//! possibly more. A violation in it is only a *suspect* until the round has found a real execution that reaches it.
+//! The zone engine searches models with real durations. A *location* is a state without the ages of its timers, and a *zone* is a set
+//! of such ages. A *monitor* is the state that is added to the model to detect the violations of a property.
+//!
+//! A *round* is one search. It computes an *over-approximation*, which contains every reachable location and possibly more. A
+//! violation in it is only a *suspect* until the round has found a real execution, a *witness*, that reaches it. If a round leaves
+//! properties open, the next round has fewer monitors or fewer *reductions*. The reductions are symmetry and *merged wake-ups*, which
+//! combine the end of a thread's wait with its next step.
+//!
+//! - A *probe* tries to decide properties before the over-approximation is complete.
+//! - The *scout* is a quick, incomplete search that follows all faults at once, and only finds counterexamples.
+//! - A *sketch* is the outline of a counterexample, which can be carried over to the same model with other durations.
+//! - `Loops` says which busy loops, such as polling, are *accelerated*, so that a thread may stay in them for any time.
 
 mod progress;
 mod shortcuts;
@@ -34,12 +44,13 @@ use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Rearranged, Undecided};
 use crate::hints::{Loops, STATES_PER_ZONE, Sketch};
 
-/// Up to this many faults, the over-approximation adds one fault at a time, which bounds the cost of each location.
+/// Up to this many faults, the over-approximation adds one fault at a time, which gives each location a lower bound on its faults.
+/// After that, it follows all remaining faults together.
 const COUNTED_FAULTS: u32 = 6;
 
 pub(super) struct Round<'a> {
     pub(super) automaton: Automaton,
-    /// The properties to decide. The automaton may have the monitors of incidental ones too.
+    /// The properties to decide. The automaton may also have the monitors of incidental properties, which do not steer the search.
     asked: CheckSet,
     /// The over-approximation.
     pub(super) reach: Reach,
@@ -56,7 +67,8 @@ pub(super) struct Round<'a> {
     findings: &'a mut Findings,
 }
 
-/// The code that the searches of an automaton have executed, and the subjects that they have not seen.
+/// The code that the searches of an automaton have executed, and the properties whose subject (the event that a violation needs) they
+/// have not seen.
 pub(super) fn observations(automaton: &Automaton, symmetric: &Interchangeable) -> Findings {
     let subjects = automaton.product.monitors().subjects();
     Findings {
@@ -74,6 +86,7 @@ impl<'a> Round<'a> {
     ) -> Self {
         let asked = findings.open();
         let mut liveness = asked.iter().filter(|it| it.is_liveness());
+        // Clients can be renamed only if each liveness property has conditions that do not name a client.
         if liveness.any(|it| Condition::symmetric(&product, it).is_none()) {
             strategy.symmetric.clients.clear();
         }
@@ -93,7 +106,7 @@ impl<'a> Round<'a> {
         }
     }
 
-    /// The properties that it leaves open need another round.
+    /// Runs the round. The properties that it leaves open need another round.
     pub(super) fn run(&mut self) -> Result<(), Failure> {
         self.reach = Reach::from_initial(
             &mut self.automaton,
@@ -118,7 +131,7 @@ impl<'a> Round<'a> {
         Ok(())
     }
 
-    /// Prepares another round, after the reductions have left a property undecided. It gives up one at a time.
+    /// Prepares another round, after the reductions have left a property undecided. It gives up one reduction at a time.
     fn reduce_less(&mut self) {
         let has_liveness = self.asked.iter().any(CheckId::is_liveness);
         let strategy = &mut *self.strategy;
@@ -158,7 +171,8 @@ impl<'a> Round<'a> {
         self.reach.zones >= self.strategy.sizes.many_zones || self.strategy.expects_large
     }
 
-    /// Tries to decide properties before the over-approximation is complete. That may end the round.
+    /// Tries to decide properties before the over-approximation is complete, which may end the round. `faults` is the number of
+    /// faults that the over-approximation has reached.
     fn probe(&mut self, faults: u32) -> Result<ControlFlow<()>, Failure> {
         let loops = self.reach.abstraction.loops;
         if let Some(sketch) = self.strategy.sketch.take()
@@ -188,7 +202,8 @@ impl<'a> Round<'a> {
             }
         }
         let (asked, violated) = (self.asked, self.violated());
-        // Beliefs mostly follow from the threads' positions, so a new round without them would be no smaller.
+        // Whether a client believes that it holds the lock mostly follows from its threads' positions. So a new round without the
+        // monitor of `belief-overlap` would not be smaller, and that violation alone does not end the round.
         let ends_round = |it| {
             it != Property::BeliefOverlap.into() || violated == asked || self.strategy.needs_one
         };
@@ -199,6 +214,7 @@ impl<'a> Round<'a> {
             .iter()
             .filter(|it| !it.is_liveness() && !violated.contains(*it));
         let safety: CheckSet = open.collect();
+        // Without any suspect, try to prove safety on a version of the program with more behaviour but fewer locations.
         if !(self.suspects.is_empty() && self.prove_relaxed(safety, faults)) {
             return Ok(Continue(()));
         }
@@ -207,7 +223,8 @@ impl<'a> Round<'a> {
         Ok(Break(()))
     }
 
-    /// Gives the scout a share of the work, and another after each success. No violation has fewer faults than these.
+    /// Gives the scout a share of the work, and another share after each success. No violation that is still to be found has fewer
+    /// faults than `faults`.
     fn look_ahead(&mut self, faults: u32) {
         let mut steps = self.reach.zones.max(self.strategy.sizes.many_zones);
         loop {
@@ -224,7 +241,8 @@ impl<'a> Round<'a> {
                 .filter_map(|it| Some((it, scout.refute(&mut self.automaton, it)?)));
             let found = Vec::from_iter(found);
             let is_done = found.is_empty() || self.strategy.needs_one;
-            // Any other violation ends the round, and the next one is smaller.
+            // A violation of any other property than `belief-overlap` ends the round, and the next round is smaller. So the scout
+            // then gets fewer steps.
             steps = if found
                 .iter()
                 .all(|it| it.0 == Property::BeliefOverlap.into())
@@ -243,8 +261,8 @@ impl<'a> Round<'a> {
         }
     }
 
-    /// Computes the over-approximation. A large one stops as soon as some properties are decided,
-    /// because it is smaller without their monitors. It also stops when the rank abstraction fails.
+    /// Computes the over-approximation. A large over-approximation stops as soon as some properties are decided, because it is
+    /// smaller without their monitors. It also stops if storing only the order of counters turns out to be inexact.
     fn approximate(&mut self) -> Result<ControlFlow<()>, Failure> {
         let first_probe = self.strategy.sizes.first_zone_probe();
         let mut next_probe = first_probe;
@@ -263,6 +281,7 @@ impl<'a> Round<'a> {
                 changed.insert(at);
                 let suspected = self.suspects.len();
                 self.examine(at, faults);
+                // A property has got its first suspect, so the next probe comes after another eighth of the zones at the latest.
                 if self.suspects.len() > suspected {
                     next_probe = next_probe.min(self.reach.zones * 9 / 8).max(first_probe);
                 }
@@ -279,6 +298,7 @@ impl<'a> Round<'a> {
                     next_probe = 2 * self.reach.zones;
                 }
             }
+            // Nothing more can be reached without a further fault. Follow one fault from each zone that was explored at this count.
             let zones = changed
                 .iter()
                 .filter(|_| loops != Loops::All)
@@ -295,7 +315,7 @@ impl<'a> Round<'a> {
         Ok(Continue(()))
     }
 
-    /// Decides the properties that the complete over-approximation does not prove. `false` if one needs a round with
+    /// Decides the properties that the complete over-approximation does not prove. Returns false if a property needs a round with
     /// fewer reductions.
     fn decide(&mut self) -> Result<bool, Failure> {
         let asked = self.asked;
@@ -317,7 +337,7 @@ impl<'a> Round<'a> {
         Ok(self.decide_liveness())
     }
 
-    /// Why a possible violation has no counterexample, given the cause with exact clocks.
+    /// The reason why a possible violation does not have a counterexample. `otherwise` is the reason if no clock drifts or jumps.
     fn unconfirmed(&self, otherwise: Undecided) -> Undecided {
         let program = self.automaton.program();
         if rates::drifting(program).is_empty() && program.adversary.clocks.jumps.is_empty() {
@@ -389,6 +409,7 @@ impl<'a> Round<'a> {
         }
     }
 
+    /// Shrinks the witness of a safety property, makes it readable, and records it. `is_cheapest` says that it has the fewest faults.
     fn record_path(&mut self, property: CheckId, found: Witness, is_cheapest: bool) {
         let faults = found.faults;
         let is_goal = |automaton: &Automaton, at| automaton.violated(at).contains(property);
@@ -432,6 +453,7 @@ impl<'a> Round<'a> {
             );
         }
         let demand = self.strategy.demand;
+        // This violation answers the check, so the other properties get only a limited number of further zones.
         if demand.decisive.contains(property) {
             let enough = self.zones() + demand.states_after_failure / STATES_PER_ZONE;
             self.strategy.enough_zones.get_or_insert(enough);

@@ -1,4 +1,14 @@
 //! Decides whether a set of locations is reachable, with more precision each time a path turns out to be spurious.
+//!
+//! A *location* is a state of a model with real durations, without the ages of its timers, and a *zone* is a set of such ages.
+//! The *over-approximation* has every reachable location and possibly more. A path in it is *spurious* if no times make it an
+//! execution of the model, and a *witness* is a real execution. `Distances` to the goal guide the search for paths.
+//!
+//! - `Loops` says which busy loops, such as polling, are *accelerated*, so that a thread may stay in them for any time. Accelerating
+//!   fewer loops is slower but more precise.
+//! - `Join::Hull` merges the zones of a location, which adds behaviour. `Join::Union` keeps them exact.
+//! - *Merged wake-ups* combine the end of a thread's wait with its next step. Together with symmetry, they are the *reductions* of an
+//!   automaton.
 
 use std::collections::BTreeSet;
 
@@ -18,25 +28,26 @@ use super::symmetry;
 use super::witness::{self, Witness};
 use crate::hints::{Loops, Outline};
 
-/// How many spurious paths end an attempt.
+/// An attempt gives up after this many spurious paths.
 const MAX_SPURIOUS: usize = 8;
 
 /// The zones that a search for the fewest faults may use. After that, any counterexample will do.
 pub(super) const BUDGET: usize = 40_000;
 
-/// With merged wake-ups, the search for any counterexample may use this multiple of the over-approximation's zones. Exact
-/// zones can be fifty times as many, and a round without merging often has no suspect at all.
+/// With merged wake-ups, the search for any counterexample may use this multiple of the over-approximation's zones. Exact zones can
+/// be fifty times as many, and a search without merging often does not reach any violation at all.
 const MERGED_BUDGET_FACTOR: usize = 5;
 
 /// A set of locations that the over-approximation has reached.
 pub(super) struct Goal<'a> {
     pub(super) contains: &'a dyn Fn(&Automaton, LocationId) -> bool,
     pub(super) distances: Distances,
-    /// A lower bound on the faults that it takes.
+    /// A lower bound on the number of faults that it takes to reach the set.
     pub(super) faults: u32,
 }
 
-/// An execution that violates a property, if one is easy to find along the distances. `faults` is a lower bound.
+/// An execution that violates a property, if such an execution is easy to find along the distances. `faults` is a lower bound on its
+/// faults, and `levels` are the levels of acceleration to try.
 pub(super) fn refute(
     automaton: &mut Automaton,
     property: CheckId,
@@ -68,12 +79,14 @@ impl Goal<'_> {
             },
         };
         match self.attempt(automaton, Abstraction::new(loops), order, BUDGET, &mut None) {
+            // The distances may be incomplete, so a failed search proves nothing.
             Answer::Impossible => Answer::Undecided,
             answer => answer,
         }
     }
 
-    /// The distances must cover `reach`, the whole over-approximation.
+    /// Looks for a witness with the fewest faults, and then for any witness with less and less acceleration. The distances must cover
+    /// `reach`, the whole over-approximation.
     pub(super) fn decide(&self, automaton: &mut Automaton, reach: &mut Reach) -> Answer<Witness> {
         let cheapest = Order::Cheapest {
             min: self.faults,
@@ -115,7 +128,7 @@ impl Goal<'_> {
             let can_jump = !automaton.program().adversary.clocks.jumps.is_empty();
             let choices = witness::clock_choices(automaton, spurious.as_slice());
             let tries_rates = (choices.len() > 1 || can_jump) && loops == Loops::All;
-            // Fixed rates tell the clocks apart.
+            // Fixed rates distinguish the clocks, so they cannot be used together with symmetry.
             if tries_rates && automaton.symmetry.is_some() {
                 return if self.is_excluded_by_clocks(automaton, reach, &[Join::Hull]) {
                     Answer::Impossible
@@ -140,8 +153,9 @@ impl Goal<'_> {
         Answer::Undecided
     }
 
-    /// Searches in the time of each drifting clock. An execution takes only edges that are taken in the time of every
-    /// clock, whatever its name is there. The others are removed, as long as that changes anything.
+    /// Whether the goal turns out to be unreachable when time is measured on each drifting clock in turn. An execution takes only
+    /// edges that are taken in the time of every clock, whatever the clock's name is there. The other edges are removed, and that is
+    /// repeated until nothing changes, with each of the `joins`.
     fn is_excluded_by_clocks(
         &self,
         automaton: &mut Automaton,
@@ -172,7 +186,7 @@ impl Goal<'_> {
             let before = edges.len();
             edges.retain(|edge| clocks.iter().all(|it| taken.contains(&(*edge, *it))));
             if !is_exact {
-                // No execution takes the others, which may exclude the next goal too.
+                // No execution takes the removed edges, so forgetting them may exclude the next goal too.
                 in_true_time.keep_taken(&edges);
             }
             joins.next_if(|_| edges.len() == before);
@@ -204,7 +218,8 @@ impl Goal<'_> {
         witness
     }
 
-    /// Leaves the first edge of a spurious path in `spurious`.
+    /// Tries the paths to the goal in the given order, within a budget of zones. If a path is spurious, its first edge is left in
+    /// `spurious`.
     fn attempt(
         &self,
         automaton: &mut Automaton,

@@ -4,8 +4,15 @@
 //! count (8 bits) │ tags (8 remainder bits each) │ the rest of each entry
 //! ```
 //!
-//! The rest has the other bits of the remainder, the entry's distance from its home bucket, and its pending flag. Vacant
-//! places are zero. Whether a key is new is unpredictable, so nothing branches on that.
+//! The set stores hashes, which are a bijection of its keys. The high part of a hash selects its *home* bucket, and only the other
+//! part, the *remainder*, is stored. A bucket is one cache line with several *places*. If the home bucket is full, the entry goes to
+//! one of the next buckets, and its *distance* says how far it went.
+//!
+//! An entry's *tag* is the lowest byte of its remainder, so that all tags of a bucket can be compared together. Its *rest* has, from
+//! the highest bit to the lowest, the other bits of the remainder, the distance, and the pending flag. A state is *pending* if the
+//! search has reached it only by a fault and may still find a cheaper path, and otherwise it is *settled*.
+//!
+//! Vacant places are zero. Whether a key is new is unpredictable, so no branch depends on it.
 
 use std::hint::select_unpredictable;
 
@@ -14,6 +21,7 @@ use prefetch_index::prefetch_index;
 use super::{LOOKAHEAD, Position, Presence};
 use crate::parallel::word::equal_bytes;
 
+/// The bytes of a bucket, which is one cache line.
 pub(super) const BUCKET: usize = 64;
 
 pub(super) type Bucket = [u8; BUCKET];
@@ -23,7 +31,7 @@ const MAX_DISTANCE: usize = (1 << DISTANCE_BITS) - 1;
 
 const TAG_BITS: u32 = 8;
 
-/// Entries per bucket whose tags are compared at once.
+/// The most entries per bucket. This many tags are compared in one operation.
 const MAX_PLACES: usize = 32;
 
 /// Bits for the distance and the pending flag.
@@ -35,7 +43,7 @@ const LARGE_BYTES: usize = if cfg!(test) { 1 << 14 } else { 2 << 20 };
 /// The bucket count and entry layout of a set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Layout {
-    /// There are `eighths << log` home buckets.
+    /// There are `eighths << log` home buckets. `eighths` is from 8 to 15, so the count can lie between two powers of two.
     eighths: u64,
     log: u32,
     /// The home bucket of `hash` is `hash * eighths >> shift`.
@@ -76,6 +84,7 @@ impl Query {
 }
 
 impl Layout {
+    /// The smallest layout for hashes of `bits` bits.
     pub(super) fn smallest(eighths: u64, bits: u32) -> Layout {
         Layout::of(eighths, 1, bits)
     }
@@ -113,7 +122,8 @@ impl Layout {
         usize::try_from(self.eighths).unwrap_or(8) << self.log
     }
 
-    /// The home buckets are followed by those for overflow, and by an empty one that takes the writes without effect.
+    /// The number of all buckets. The home buckets are followed by the overflow buckets, and by a spare bucket that takes the writes
+    /// that change nothing.
     fn buckets(self) -> usize {
         self.homes() + MAX_DISTANCE + 1
     }
@@ -127,7 +137,7 @@ impl Layout {
         self.buckets() * self.places
     }
 
-    /// How many entries it should hold at most.
+    /// The number of entries that the set should hold at most, which is 7/8 of the places of its home buckets.
     pub(super) fn capacity(self) -> usize {
         self.homes() * self.places * 7 / 8
     }
@@ -172,13 +182,15 @@ impl Layout {
         word >> shift & ((1 << self.rest) - 1)
     }
 
-    /// `None` if the entry is absent, and all buckets within reach are full.
+    /// Finds the entry, or the vacant place where it belongs. Returns `None` if the entry is absent and all buckets within reach are
+    /// full.
     #[inline(always)]
     fn probe(self, buckets: &[Bucket], query: Query) -> Option<Place> {
         for distance in 0..MAX_DISTANCE + 1 {
             let bucket = &buckets[query.home + distance];
+            // The rest that the entry would have in this bucket, without the pending flag.
             let settled = query.rest & !1 | (distance as u64) << 1;
-            // The places with the same tag, up to the first vacant one.
+            // The candidates are the places with the same tag, up to the first vacant place.
             let filled = usize::from(bucket[0]);
             let mut candidates =
                 equal_bytes(bucket[1..=MAX_PLACES].as_chunks().0, query.tag) | 1 << filled;
@@ -208,7 +220,7 @@ impl Layout {
         (!place.is_vacant).then(|| place.bucket * self.places + place.index)
     }
 
-    /// Writes entries that are known to be absent. `None` if one finds no place.
+    /// Writes entries that are known to be absent. Returns `None` if there is no room for an entry.
     #[inline(never)]
     pub(super) fn append(self, buckets: &mut [Bucket], queries: &[Query]) -> Option<()> {
         for query in queries {
@@ -225,7 +237,8 @@ impl Layout {
         Some(())
     }
 
-    /// Fills a vacant place, or settles its entry unless the query is pending. Returns what was there.
+    /// Fills a vacant place, or clears the pending flag of an existing entry unless the query is pending too. Returns what was there
+    /// before.
     #[inline(always)]
     fn write(self, buckets: &mut [Bucket], query: Query, place: Place) -> Presence {
         let distance = (place.bucket - query.home) as u64;
@@ -249,7 +262,8 @@ impl Layout {
         select_unpredictable(place.is_vacant, Presence::Absent, present)
     }
 
-    /// Writes entries until one finds no place, and what was there before. Returns how many it wrote.
+    /// Inserts entries until there is no room for an entry, and records in `before` what the set knew of each. Returns how many
+    /// entries it has handled.
     #[inline(never)]
     pub(super) fn insert(
         self,

@@ -1,5 +1,13 @@
-//! Coordinates a parallel search between its rounds: the processes exchange states, and decide whether to continue and with
-//! which level.
+//! Coordinates a parallel search between its rounds: the processes exchange states, and decide whether to continue and with which
+//! level.
+//!
+//! - The *cost* of a state counts the faults and then the steps of its cheapest path. A *level* is the set of states of one cost.
+//! - The workers expand the *open* level, and put its successors into the *filled* level. A successor that is reached by a fault
+//!   is *pending* until the search gets to its cost.
+//! - A *round* is one period of work by all threads. In a single process, a round is a whole level. In a *cluster* of processes,
+//!   rounds are shorter, and a *dataflow* carries each state to the process that owns it.
+//! - The *leader* is the calling thread, which works too. The other threads are *helpers*. Each thread has a *lane* with its queued
+//!   states, which it expands in *batches*.
 
 use std::mem;
 use std::sync::MutexGuard;
@@ -19,8 +27,7 @@ use crate::plain_search::Cost;
 use crate::turn::Size;
 use crate::{Cause, Failure, Limit, Progress, threads};
 
-/// The leader does smaller rounds alone. Small with debug assertions, so that tests use several
-/// threads.
+/// The leader does a round with fewer states alone. The value is small with debug assertions, so that tests use several threads.
 const MIN_SHARED_ROUND: usize = if cfg!(any(test, debug_assertions)) {
     16
 } else {
@@ -51,16 +58,16 @@ pub(super) struct Leader<'scope, 'env> {
 #[derive(Default)]
 pub(super) struct Position {
     round: Round,
-    /// What the workers do not know of the summary.
+    /// The part of the summary that the leader records itself, because no worker knows it.
     pub(super) summary: Summary,
     /// The levels that a cluster keeps.
     pub(super) levels: Vec<(Cost, Queue)>,
-    /// The number of states at the first urgent violation.
+    /// The number of states at the first violation of an urgent property, which is a property whose violation ends the search early.
     violated_at: Option<u64>,
     has_begun: bool,
     /// The cost at which the search has last looked for loops.
     examined_at: Option<Cost>,
-    /// Whether a review has interrupted a round, so that the rest of the level needs a new round.
+    /// Whether a review of the store's encoding has interrupted a round, so that the rest of the level needs a new round.
     is_interrupted: bool,
 }
 
@@ -68,7 +75,7 @@ pub(super) struct Position {
 pub(super) enum Pause {
     /// The search is over or suspended.
     End,
-    /// The search waits for a look at its loops, before the first state with more faults.
+    /// The search waits while its states are examined for liveness violations, before it visits the first state with more faults.
     Loops,
     /// The encoding of the store must be [reviewed](crate::parallel::conversion).
     Review,
@@ -76,7 +83,7 @@ pub(super) enum Pause {
 
 type Workers<'a> = [MutexGuard<'a, Worker>];
 
-/// The state of one process after a level, or of all.
+/// The status of one process after a level, or the combined status of all processes.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 struct Status {
     states: u64,
@@ -128,6 +135,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         }
     }
 
+    /// Runs rounds until the search ends or has to pause.
     pub(super) fn run(mut self) -> Result<Pause, Failure> {
         let (shared, job, (process, processes)) =
             (self.shared, self.shared.job, self.shared.process);
@@ -135,6 +143,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
             && job.locality.owner_of(&job.initial.canonical, processes) == process
         {
             let received = &mut threads::lock(&shared.lanes[0]).received;
+            // The initial state is reached with 0 faults.
             received.push((0, job.initial.canonical.clone()));
         }
         loop {
@@ -180,7 +189,8 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         Ok(Pause::End)
     }
 
-    /// In a cluster, first sends the states that others own, and hands theirs to the lanes.
+    /// Whether the open level has been expanded completely. In a cluster, this first sends the states that other processes own, and
+    /// hands the received states to the lanes.
     fn is_level_over(&mut self, workers: &mut Workers<'_>) -> Result<bool, Failure> {
         let shared = self.shared;
         let is_idle = shared.is_halted() || self.unfinished() == 0;
@@ -237,11 +247,13 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         Ok(all)
     }
 
+    /// The number of states that wait in the lanes.
     fn unfinished(&self) -> usize {
         let lanes = self.shared.lanes.iter();
         lanes.map(|lane| threads::lock(lane).len()).sum()
     }
 
+    /// Whether to pause for a search for loops. That happens once, when only states with more faults are left.
     fn looks_for_loops(&mut self, status: Status) -> bool {
         let cost = self.at.round.filled;
         !(status.has_next || status.has_error || status.is_void)
@@ -259,6 +271,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         let violated = violable.filter(|(bit, _)| status.violated >> bit & 1 == 1);
         let violated: CheckSet = violated.map(|(_, property)| *property).collect();
         let (urgent, enough) = job.goal.urgent;
+        // After an urgent violation, the search continues until its states have doubled and exceed `enough`.
         let is_past_violation = violated.iter().any(|id| urgent.contains(id))
             && status.states >= 2 * *self.at.violated_at.get_or_insert(status.states);
         let is_answered = status.is_void
@@ -318,7 +331,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         self.shared.halt();
     }
 
-    /// After a cutoff, unexpanded states may still hold violations.
+    /// Looks for violations in the states that a limit has left unexpanded.
     fn scan_frontier(&mut self, workers: &mut Workers<'_>) {
         let (shared, mut roots) = (self.shared, Vec::new());
         for (worker, lane) in workers.iter_mut().zip(&shared.lanes) {
@@ -339,6 +352,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
             Some(_) => CLUSTER_ROUND,
             None => usize::MAX,
         };
+        // Wake two threads for each `MIN_SHARED_ROUND` waiting states, so that a small round is done by the leader alone.
         let wanted =
             (2 * (self.at.round.waiting / MIN_SHARED_ROUND)).min(self.shared.workers.len());
         for index in workers.len()..wanted {
@@ -362,7 +376,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         let help = move || {
             let _deadline = shared.job.budget.deadline().enter();
             while has_round(&rounds) {
-                // If the round is over, it finds the lanes empty or joins the next.
+                // If the round is already over, the helper finds the lanes empty or joins the next round.
                 threads::lock(shared.worker(index)).take_part(shared);
             }
         };

@@ -1,4 +1,13 @@
-//! Handles a miss of the transition cache: evaluates the rules in one unpacked state, and encodes the result.
+//! Handles a miss of the transition cache: evaluates the model's rules in one unpacked state, and encodes the result for the cache.
+//!
+//! - A *slot* is one variable of the compiled model. A *bundle* is a list of commands, its *members*, whose transitions are cached
+//!   together, under a key that consists of the slots that they read. To *fire* a member is to compute its transitions.
+//! - A *move* is a cached transition. For each word of the packed state, it has a mask of the bits to *keep* and a mask of the bits
+//!   to *flip* afterwards. A *trailer* with the transition's label follows.
+//! - A *blind write* is a write to a slot whose exact value is not in the key.
+//! - *Normalising* a state *renames* its counters and ids (the *ranked* slots), so that the values that are still in use (*alive*)
+//!   are consecutive.
+//! - The *tick* is the transition that advances time.
 
 use std::sync::Arc;
 
@@ -18,6 +27,7 @@ use crate::plain_search::guarded;
 /// A state in which a bundle has more transitions is expanded alone, so that a batch's transitions fit into memory.
 const MAX_MOVES: usize = 1 << 10;
 
+/// Computes the entries that the transition cache does not have yet. Each thread has its own learner.
 #[derive(Debug)]
 pub(super) struct Learner {
     system: Arc<dyn NextState>,
@@ -31,7 +41,7 @@ pub(super) struct Learner {
     /// The values of a member's blind writes in the source state, and then after each of its transitions.
     blind_values: Vec<u16>,
     pub(super) renamings: Renamings,
-    /// The calls of [`Learner::moves`].
+    /// The number of calls of [`Learner::moves`].
     pub(super) misses: u64,
 }
 
@@ -67,6 +77,7 @@ impl Learner {
         guarded(run, Vec::new).map_err(|panicked| ExpandError::Panic(panicked.message))?
     }
 
+    /// Visits all transitions of the source state.
     pub(super) fn all(
         &mut self,
         visit: impl FnMut(TransitionLabel, &[u64]),
@@ -99,6 +110,7 @@ impl Learner {
         self.system.facts(&self.unpacked.state)
     }
 
+    /// Whether the urgency condition with this index holds, so that the tick cannot happen yet.
     pub(super) fn is_due(&self, due: usize) -> bool {
         match self.system.urgency_reads() {
             [] => !self.unpacked.can_tick(),
@@ -126,8 +138,8 @@ impl Learner {
         self.packing.pack(&state, packed)
     }
 
-    /// Writes a bundle's list of [moves](super::moves). Returns whether one of them may rename counters or ids; `None` if
-    /// they cannot be cached. With `stops_at_renaming`, the list then stays incomplete.
+    /// Writes a bundle's list of [moves](super::moves). Returns whether a move may rename counters or ids, or `None` if the moves
+    /// cannot be cached. With `stops_at_renaming`, it returns at the first move that may rename, and the list stays incomplete.
     pub(super) fn moves(
         &mut self,
         bundle: &Bundle,
@@ -135,6 +147,7 @@ impl Learner {
         list: &mut Vec<u64>,
     ) -> Result<Option<bool>, ExpandError> {
         let (words, mut total, mut renames) = (self.before.len(), 0, false);
+        // The first word is reserved for the header.
         list.push(0);
         self.misses += 1;
         for member in &bundle.members {
@@ -219,6 +232,8 @@ impl Learner {
             return Err(ExpandError::Group(known.label.clone()));
         }
         for (word, masks) in change.as_chunks_mut().0.iter_mut().enumerate() {
+            // A bit is kept if it is in the key or is never written. It is flipped if it is in the key and has changed. The bits
+            // that record violations are always replaced.
             let (read, violated) = (bundle.mask[word], self.plan.violated[word]);
             *masks = [
                 (read | !member.writes[word]) & !violated,
@@ -259,6 +274,8 @@ impl Learner {
             let first_afters = &self.blind_values[(number + 1) * blind.len()..];
             for ((field, before), after) in blind.iter().zip(&self.blind_values).zip(first_afters) {
                 let [kept, flipped] = &mut masks[usize::from(field.word)];
+                // The same result in both runs means that the slot is overwritten with that value. If the slot is unchanged in both
+                // runs, it is kept. Anything else means that the group has read the slot without declaring it.
                 if *after == value(again, field) {
                     *flipped |= u64::from(*after) << field.shift;
                 } else if after == before && value(again, field) == value(&unpacked.state, field) {

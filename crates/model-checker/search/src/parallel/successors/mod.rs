@@ -1,5 +1,9 @@
 //! Successor generation for batches of packed states, through the transition cache.
 //!
+//! A *batch* is a set of states that are processed together, and a state is named by its `u8` index in the batch. A *bundle* is a
+//! list of the model's commands whose transitions are cached together (see `plan.rs`), and a *move* is a cached transition.
+//! A *self-loop* is a transition that leads back to its own state. The *tick* is the transition that advances time.
+//!
 //! Each state gets the same transitions in the same order as from [`Unpacked`](super::unpacked::Unpacked), which
 //! handles cache misses, except that [self-loops](SelfLoops) may be set aside. Debug builds verify this for the states
 //! that [`CrossCheck`] selects.
@@ -33,13 +37,13 @@ pub(super) struct Successors {
     plan: Arc<Plan>,
     packing: Arc<Packing>,
     lookups: Lookups,
-    /// For each bundle, at the number of its table.
+    /// The cache statistics of each bundle, indexed by the number of its cache table.
     usage: Vec<Usage>,
     /// The result of each of the plan's comparisons.
     compared: Vec<StateSet>,
     /// The states in which a bundle may be enabled.
     enabled: Selection,
-    /// The start of each one's list in the cache.
+    /// For each selected state, the start of its list in the cache.
     starts: Column<u32>,
     /// The transitions of a bundle that rename counters or ids, each with its renaming.
     renamed: Vec<(usize, usize)>,
@@ -50,7 +54,8 @@ pub(super) struct Successors {
     cross_check: CrossCheck,
 }
 
-/// A state whose transitions the cache cannot give: its error, or `None` if it must be expanded without the cache.
+/// A state whose transitions the cache cannot give. It has the state's index, and either its error or `None` if it must be expanded
+/// without the cache.
 pub(super) type Exception = (u8, Option<ExpandError>);
 
 impl Successors {
@@ -71,7 +76,8 @@ impl Successors {
         }
     }
 
-    /// Lists the transitions of the selected states that `keeps` accepts, and returns the states that it left out.
+    /// Lists the transitions of the selected states, as far as `keeps` accepts the index of the source and the label. Returns the
+    /// states that it could not expand.
     #[inline]
     pub(super) fn expand(
         &mut self,
@@ -101,7 +107,8 @@ impl Successors {
             }
         }
         if let Some(invariant) = plan.invariant() {
-            // The whole commands then find the first error of such a state.
+            // If the invariant has an error, the source is expanded again without the cache. The whole commands then find its first
+            // error.
             let failed = invariant.evaluate(&self.packing, out, &mut self.evaluation);
             (self.lookups.exceptions).extend(failed.into_iter().map(|source| (source, None)));
         }
@@ -126,6 +133,7 @@ impl Successors {
         keeps: &impl Fn(u8, TransitionLabel) -> bool,
         out: &mut Transitions,
     ) {
+        // The bundle has been split, so its parts are fired instead.
         if let Some(Some(parts)) = bundle.parts.get() {
             let all = self.enabled.clone();
             for part in parts {
@@ -160,7 +168,7 @@ impl Successors {
     /// Splits a bundle that misses often, or else suspends its cache if that does not pay.
     #[cold]
     fn adapt(&mut self, bundle: &Bundle) {
-        // Differential tests have small models, and should take every path.
+        // Differential tests have small models, and should still exercise splitting and suspending.
         let warm_up = if self.cross_check.is_complete() {
             16
         } else {
@@ -224,6 +232,7 @@ impl Successors {
         }
     }
 
+    /// Compares the cached transitions with uncached transitions, and panics if they differ.
     fn cross_check(
         &mut self,
         states: &Columns,
@@ -244,6 +253,7 @@ impl Successors {
                     result.is_ok() && own.eq(listed),
                     "cached and uncached successors differ"
                 );
+                // Each self-loop that was set aside is the index of its state and its label. A skipped self-loop was only counted.
                 let set_aside = cached.set_aside.iter().filter(|it| it.0 == index);
                 let are_equal = match cached.skipped_in(index) {
                     0 => set_aside

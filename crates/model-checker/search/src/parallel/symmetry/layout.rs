@@ -1,7 +1,12 @@
 //! Where the fields of interchangeable clients and servers lie in a packed state.
 //!
-//! The fields of one [`Owner`] form a *cell*. Cells that a permutation can exchange are cut into corresponding
-//! [`Span`]s, so that adjacent fields are moved, hashed and compared as one.
+//! Symmetry reduction renames (*permutes*) identical clients and servers, so it must move their data within a state. A *field* is the
+//! place of one variable (a *slot*) in the packed state. A *class* is a set of interchangeable clients. Think of the state as a table
+//! with a *row* for each client and a *column* for each server.
+//!
+//! The fields of one [`Owner`] form a *cell*. The cells that a permutation can exchange form an *orbit*. They are cut into
+//! corresponding [`Span`]s, so that adjacent fields are moved, hashed and compared as one value. A *salt* is a constant that is mixed
+//! into such a hash.
 
 use std::collections::BTreeMap;
 use std::hash::BuildHasher;
@@ -56,6 +61,7 @@ pub(super) struct Cell {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Reference {
     pub(super) field: Field,
+    /// The constant that is added to the number of the client, server or id when it is stored.
     pub(super) offset: u16,
     /// Equal for fields that a permutation can exchange.
     pub(super) salt: u64,
@@ -82,17 +88,18 @@ pub(super) struct Layout {
     /// The spans of each pair of clients.
     pub(super) pairs: Vec<Vec<Vec<Span>>>,
     pub(super) services: Vec<Service>,
+    /// The fields whose value is a client.
     pub(super) clients_in: Vec<Reference>,
-    /// Ids encode the client that created them.
+    /// The fields whose value is an id. An id encodes the client that created it.
     pub(super) ids_in: Vec<Reference>,
-    /// Sets of clients.
+    /// The fields whose value is a set of clients.
     pub(super) sets_in: Vec<Reference>,
     /// Fields that are kept sorted.
     pub(super) lists: Vec<Vec<Field>>,
 }
 
 impl Layout {
-    /// `None` if interchangeable owners have fields of different widths.
+    /// Computes the layout, or returns `None` if interchangeable owners have fields of different widths.
     pub(super) fn new(
         system: &dyn NextState,
         packing: &Packing,
@@ -100,6 +107,7 @@ impl Layout {
         services: &[ServiceId],
     ) -> Option<Layout> {
         let slots = system.slots();
+        // For each orbit, its owners, and for each owner, its slots.
         let mut orbits: BTreeMap<_, BTreeMap<Owner, Vec<u16>>> = BTreeMap::new();
         for (number, slot) in (0..).zip(slots) {
             let cells = orbits.entry(orbit(slot.owner, classes, services));
@@ -119,6 +127,7 @@ impl Layout {
             get_or_extend(&mut layout.rows, usize::from(*client));
         }
         let service_at = |service| services.iter().position(|it| *it == service);
+        // A plain slot has a value that no permutation renames.
         let is_plain = |slot: u16| match slots[usize::from(slot)].meaning {
             SlotType::Plain | SlotType::Rank(..) | SlotType::WeakRank(..) => true,
             SlotType::Server(service, _) => service_at(ServiceId(service)).is_none(),
@@ -139,7 +148,7 @@ impl Layout {
                 };
                 all.insert(*owner, (plain, spans));
                 for (index, slot) in cell.iter().enumerate() {
-                    // Sorting can exchange the members of a list.
+                    // Sorting can exchange the members of a list, so all of them get the salt of the first member.
                     let list = system.lists().iter().find(|list| list.contains(slot));
                     let index = index.saturating_sub(list.map_or(0, |it| (slot - it.start).into()));
                     let salt = FixedState::with_seed(0).hash_one((orbit, index));
@@ -211,7 +220,8 @@ impl Layout {
     }
 }
 
-/// Equal for owners that a permutation can exchange.
+/// A key that is equal for the owners that a permutation can exchange. It is the owner with each client and server replaced by the
+/// first of its class. The flag distinguishes the pair of a client with itself from a pair of two clients of one class.
 fn orbit(owner: Owner, classes: &[Vec<ClientId>], services: &[ServiceId]) -> (Owner, bool) {
     let first = |client: ClientId| {
         let class = classes.iter().find(|class| class.contains(&client));
@@ -245,6 +255,7 @@ fn spans(packing: &Packing, cells: &[&[u16]]) -> Option<Vec<Vec<Span>>> {
     if cells.iter().any(|cell| widths(cell) != widths(cells[0])) {
         return None;
     }
+    // The field at one position of every cell, unless one of these slots is not stored.
     let across = |index: usize| -> Option<Vec<Field>> {
         let slots = cells.iter().map(|cell| cell[index]);
         slots.map(|slot| packing.field(slot)).collect()

@@ -1,15 +1,19 @@
 //! Symmetry reduction over interchangeable clients and servers (scalarsets: Ip and Dill, "Better
 //! Verification Through Symmetry", 1996).
 //!
-//! Clients are rows of slots and servers are columns; values that refer to them are permuted too.
-//! The model guarantees that permutations preserve executions, faults and violations.
+//! States that differ only in the names of identical clients or servers behave alike. They form an *orbit*, and the search stores
+//! only one of them, the *representative*. A *class* is a set of interchangeable clients or servers.
 //!
-//! Clients are sorted by their own variables. If that leaves a tie whose order matters, they are sorted by a hash of everything
-//! that concerns them. For each order of clients that are still tied, the servers are sorted, and the least state is the
-//! representative. Beyond [`MAX_ORDERS`] an orbit may have several representatives. That only costs time, since the choice
-//! depends on the state alone.
+//! Think of a state's variables (*slots*) as a table, in which clients are rows and servers are columns. Values that refer to clients
+//! or servers are permuted too. The model guarantees that permutations preserve executions, faults and violations.
 //!
-//! A whole batch is sorted at once, by exchanges of two members. The source of a transition is sorted, so its target needs few.
+//! Clients are sorted by their own variables, which give their *short key*. If that leaves a tie whose order matters, they are sorted
+//! by their *full key*, a hash of everything that concerns them. For each order of clients that are still tied, the servers are
+//! sorted, and the least state is the representative. Beyond [`MAX_ORDERS`] an orbit may have several representatives. That only
+//! costs time, since the choice depends on the state alone.
+//!
+//! A whole batch of states is sorted together, by exchanging two members of a class at a time. The source of a transition is already
+//! sorted, so its target needs few exchanges.
 
 mod keys;
 mod layout;
@@ -26,20 +30,21 @@ use super::Reductions;
 use super::columns::{BATCH, Columns, Selection, StateSet};
 use super::pack::Packing;
 
+/// The most orders of tied clients that are tried for one state. This is the number of orders of five clients.
 const MAX_ORDERS: usize = 120;
 
 #[derive(Debug)]
 pub(super) struct Symmetry {
     layout: Layout,
     states: Columns,
-    /// The whole batch, while `states` has only those with ties.
+    /// The whole batch, while `states` has only the states with ties.
     set_aside: Columns,
     /// Copies of states, in which tied clients are exchanged.
     copies: Columns,
     /// The key of each client, then a column for references to nobody.
     client_keys: Vec<Keys>,
     server_keys: Vec<Keys>,
-    /// For each client.
+    /// For each client, its ties with the next client of its class.
     ties: Vec<Tie>,
 }
 
@@ -52,7 +57,7 @@ struct Tie {
 }
 
 impl Tie {
-    /// The states of a set that agree on this tie with one state.
+    /// The members of `states` that agree on this tie with the state at `index`.
     fn like(self, index: u8, states: StateSet) -> StateSet {
         let agreeing = |states: StateSet, set: StateSet| {
             if set.contains(index) {
@@ -122,13 +127,15 @@ impl Symmetry {
     fn sort_by_short_keys(&mut self) {
         (self.layout).write_short_keys(&self.states, &mut self.client_keys);
         self.sort_clients();
-        // Clients that agree in their own variables mostly differ at some server, if there are several.
+        // Clients that agree in their own variables mostly differ at some server, if there are several. Exchanges are then not
+        // tried.
         let tied = Selection::from(self.find_ties(self.layout.services.is_empty()));
         if !tied.is_empty() {
             self.sort_by_full_keys(&tied);
         }
     }
 
+    /// Sorts the selected states by full keys. The states that still have ties are handled in groups with the same ties.
     fn sort_by_full_keys(&mut self, selection: &[u8]) {
         std::mem::swap(&mut self.states, &mut self.set_aside);
         self.states.gather(&self.set_aside, selection);
@@ -157,8 +164,8 @@ impl Symmetry {
         }
     }
 
-    /// Fills in [`Symmetry::ties`], and returns the states that have one whose order matters. Unless it `tries_exchanges`,
-    /// every tie is taken to matter.
+    /// Fills in [`Symmetry::ties`], and returns the states that have a tie whose order matters. With `tries_exchanges`, a tie matters
+    /// only if exchanging the two clients changes the state. Otherwise every tie is taken to matter.
     fn find_ties(&mut self, tries_exchanges: bool) -> StateSet {
         let (all, mut tied) = (self.states.all(), Selection::default());
         let classes = self.layout.classes.iter();

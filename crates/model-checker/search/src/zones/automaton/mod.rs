@@ -1,7 +1,18 @@
 //! The timed automaton of a program and its monitors, built on demand.
 //!
-//! A location is a state without the ages of its timers and the rates of its clocks. Its timers are its clocks.
-//! With symmetry reduction, each edge renames its target into a standard order.
+//! The zone engine searches this graph to check a model with real durations. A *monitor* is the state that is added to the model to
+//! detect the violations of a property.
+//!
+//! - A *location* is a state without the ages of its timers and the rates of its clocks. Its timers are the clocks of the automaton,
+//!   and a *zone* is a set of their possible values.
+//! - An *action* is an event before its choices are made. Each way of making them gives an *edge*.
+//! - A timer's *window* is the range of ages at which it can end.
+//! - A *busy loop* is a cycle that one thread can run alone, such as polling. To *accelerate* it is to let the thread stay in it for
+//!   any time, instead of following each repetition.
+//! - A *wake-up* is the end of a thread's wait. A *relaxation* is a version of the program with more behaviour but fewer locations.
+//! - The *facts* of a location are the bits that liveness conditions test.
+//!
+//! With symmetry reduction, each edge renames the clients and servers of its target into a standard order.
 //!
 //! The interpreter defines the edges. A large automaton builds the same edges from [compiled](compiled) commands, and
 //! [`store`] explains when it switches. Counterexamples are always built from the interpreter's states.
@@ -50,28 +61,28 @@ pub(super) struct Automaton {
     pub(super) symmetry: Option<Symmetry>,
     pub(super) options: Options,
 
-    // The graph so far.
+    // The part of the graph that has been built so far.
     store: Arc<Mutex<Store>>,
     /// For each state of the store, its location plus 1, or 0 if it has none yet.
     location_ids: Vec<u32>,
     locations: Vec<Location>,
     pub(super) windows: Windows,
     pub(super) edges: Vec<Edge>,
-    /// What the edges stand for that repeat a round of busy loops. No action has such an edge.
+    /// The meaning of each edge that repeats one round of the busy loops many times. No action has such an edge.
     pub(super) repetitions: HashMap<EdgeId, Repetition>,
-    /// What the execution of a location's action has shown, if anything is new. It counts only once a search takes the
-    /// action, because its timing may be impossible.
+    /// The coverage and cutoffs from executing an action, if any are new. The key is a location and the index of its action. They
+    /// count only once a search takes the action, because its timing may be impossible.
     pending: HashMap<(LocationId, usize), Findings, FixedState>,
 
-    // What its construction has shown.
+    // What the construction of the graph has shown.
     pub(super) coverage: CoverageRecorder,
     pub(super) loop_history: LoopHistory,
-    /// A counter class whose rank abstraction is inexact.
+    /// A class of counters for which storing only their order has turned out to be inexact.
     pub(super) inexact_ranks: Option<ClassId>,
     /// Whether [`Options::merges_wakeups`] has changed any edge.
     has_merged: bool,
 
-    /// The comparisons of zones in all refinements of its components.
+    /// The number of comparisons of zones that the search for liveness violations has made while refining components.
     pub(super) refinement_cost: u64,
     cache: Cache,
     /// The interpreter's states of some locations, while the store has compiled states.
@@ -79,8 +90,8 @@ pub(super) struct Automaton {
     memory: MemoryGuard,
 }
 
-/// Independent departures from the plain automaton. The first two change the graph, so they are set before any
-/// search. The shrinker sets the next two for one path at a time.
+/// Independent changes to the plain automaton. The first two change the graph, so they are set before any search. The code that
+/// shrinks counterexamples sets the next two, for one path at a time.
 #[derive(Clone, Default)]
 pub(super) struct Options {
     /// Whether a thread takes a step or is paused on the same edge that wakes it up, and a reply that decides nothing
@@ -102,16 +113,18 @@ pub(super) struct Options {
 /// A search reads most of these fields for each edge into the location, so they share a cache line.
 #[repr(align(64))]
 struct Location {
+    /// The location's state in the store.
     state: u32,
     /// The edge that first reached it. The initial location has none, and neither has an [interned](Automaton::intern) state.
     parent: u32,
     /// The number of its list of timers.
     timers: u32,
     violated: CheckSet,
+    /// Whether the location follows a run-time error of the model.
     is_mistake: bool,
-    /// Listed on demand, because no search may get here.
+    /// The actions are listed on demand, because a search may never get here.
     actions: OnceCell<Arc<Actions>>,
-    /// One for each action, once any has been executed.
+    /// The edges of each action. The slice is empty until the first action is executed.
     results: Box<[Option<Executed>]>,
     loops: LoopCache,
 }
@@ -121,6 +134,7 @@ struct Location {
 struct Executed {
     first: u32,
     end: u32,
+    /// Whether a search has taken the action, so that its coverage and cutoffs are recorded.
     is_taken: bool,
 }
 
@@ -135,7 +149,8 @@ impl Automaton {
         Automaton::in_store(product, symmetric, Arc::default())
     }
 
-    /// With `earlier`, it builds no edge again that a search with another length of pause has left there.
+    /// The automaton for one round of the zone engine. With `earlier`, it reuses the edges that a search with another length of pause
+    /// has already built.
     pub(super) fn of_round(
         product: Product,
         symmetric: &Interchangeable,
@@ -181,6 +196,7 @@ impl Automaton {
         };
         // The initial state is the first state of every store.
         let is_empty = lock(&automaton.store).graph.states() == 0;
+        // Both branches create the location `INITIAL`.
         if is_empty {
             automaton.intern(&mut automaton.product.initial(), None)
         } else {
@@ -198,7 +214,7 @@ impl Automaton {
         }
     }
 
-    /// Whether its paths have to be translated before they are executions.
+    /// Whether a reduction has changed the graph, so that its paths have to be translated before they are executions.
     pub(super) fn is_reduced(&self) -> bool {
         self.symmetry.is_some() || self.has_merged || self.windows.pause_length.is_some()
     }
@@ -248,6 +264,7 @@ impl Automaton {
         self.listed(id).may_wait
     }
 
+    /// The actions of a location, which are computed on first use.
     fn listed(&self, id: LocationId) -> &Arc<Actions> {
         self.locations[id].actions.get_or_init(|| {
             let known = lock(&self.store).graph.actions(self.state_id(id)).cloned();
@@ -363,7 +380,8 @@ impl Automaton {
         seen
     }
 
-    /// The location of a state, which may resemble a known one. The automaton must not be compiled.
+    /// The location of a state, which is added if it is new. `similar` is a known location whose state may resemble it. The automaton
+    /// must not be compiled.
     pub(super) fn intern(
         &mut self,
         node: &mut ProductState,
@@ -417,7 +435,8 @@ impl Automaton {
         locations.map(|it| &self.edges[it.parent as usize])
     }
 
-    /// Replaces the store by one that has the same locations in another representation.
+    /// Replaces the store by a store that has the same locations in another representation. The argument also has the new state of
+    /// each location.
     fn switch(&mut self, (store, states): (Store, Vec<StateId>)) {
         self.location_ids.clear();
         for (id, state) in states.into_iter().enumerate() {
@@ -433,7 +452,8 @@ impl Automaton {
     /// The result of an action that an earlier search has executed, if this search may use it.
     fn kept_result(&self, from: LocationId, action: usize) -> Option<Built> {
         let renamed = self.options.shared_with.as_ref()?;
-        // Only executing an action records the subjects of the properties.
+        // Only executing an action records the subjects of the properties, which are the events that a violation needs. So no result
+        // is reused until all subjects have been seen.
         let subjects = self.product.monitors().subjects();
         if !subjects.absent(renamed).is_empty() {
             return None;
@@ -485,7 +505,7 @@ impl Automaton {
         Some(built)
     }
 
-    /// The edges of an action. One that is a model error leads to a location without actions.
+    /// The edges of an action, which are built on first use. An action that is a model error leads to a location without actions.
     pub(super) fn edges_of(&mut self, from: LocationId, action: usize) -> Range<EdgeId> {
         if let Some(Some(result)) = self.locations[from].results.get(action) {
             return result.edges();

@@ -1,4 +1,11 @@
-//! The edits that may make a counterexample smaller. Each function lists one kind, with the largest edits first.
+//! The edits that may make a counterexample with real durations smaller. Each function lists one kind, with the largest edits first.
+//!
+//! A `Candidate` is the current counterexample. Its `Script` is the list of its events, the *entries*, together with the rates of its
+//! clocks. An edit changes the script. The *replay* then follows the changed script, and inserts any events that an entry needs. The
+//! edit is kept if the result is cheaper and still reaches the violation.
+//!
+//! A *busy loop* is code that a thread repeats while it waits, such as polling. A clock's *drift* is a rate other than 1, and
+//! its *offset* is its difference from true time. An *expiry* is the event in which a timer ends.
 
 use std::cmp::Reverse;
 use std::ops::Range;
@@ -18,7 +25,7 @@ use crate::zones::edge::EdgeId;
 pub(super) const KINDS: [fn(&mut Automaton, &Candidate) -> Vec<Edit>; 6] =
     [late_starts, rounds, faults, drifts, offsets, single_events];
 
-/// A delay is long if it takes more than one part in this many of the whole path.
+/// A delay is long if it takes more than this fraction (1/32) of the time of the whole path.
 const LONG_DELAY: i64 = 32;
 
 /// A client's start is moved to this many of its last steps, and to as many of the last long delays.
@@ -28,7 +35,8 @@ const MAX_STARTS: usize = 6;
 pub(super) enum Edit {
     /// Removes the entries of a scope in a range.
     Remove(Scope, Range<usize>),
-    /// Removes the entries of a thread's client in a range. Those before its first wait move to the end instead.
+    /// Removes the entries of a thread's client in a range. The entries before the client's first expiry move to the end of the range
+    /// instead.
     Postpone(ThreadId, Range<usize>),
     /// Removes the faults of a thread, also from its busy loops.
     MakeReliable(ThreadId),
@@ -43,6 +51,7 @@ pub(super) enum Edit {
     Begin(EdgeId),
 }
 
+/// The entries that an edit applies to: all entries, the entries of a thread's client, or the entries of one thread.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Scope {
     All,
@@ -88,6 +97,7 @@ impl Edit {
             } => {
                 let mut end = entries.len();
                 for start in long_delays(candidate).rev().filter(|_| *expires_first) {
+                    // After each long delay, move the expiries that belong to no thread, such as those of leases, to the front.
                     entries[start..end].order_by(|it| {
                         it.thread.is_some() || !matches!(it.action, ActionKey::Expiry(_))
                     });
@@ -102,7 +112,8 @@ impl Edit {
         script
     }
 
-    /// How often the replay may search in vain for missing events. It would only put a single event back.
+    /// How often the replay may search unsuccessfully for missing events. After the removal of a single event, such a search would
+    /// only put that event back.
     pub(super) fn allowed_failures(&self) -> usize {
         match self {
             Edit::Remove(Scope::All, range) if range.len() == 1 => 0,
@@ -130,7 +141,7 @@ fn long_delays(candidate: &Candidate) -> impl DoubleEndedIterator<Item = usize> 
     (0..end).filter(move |it| times[it + 1] - times[*it] > times[end] / LONG_DELAY)
 }
 
-/// Lets a client that may wait for any time go on later, or never.
+/// Lists edits that let a client continue later, or never, from a step at which it may wait for any time.
 fn late_starts(automaton: &mut Automaton, candidate: &Candidate) -> Vec<Edit> {
     let entries = &candidate.script.entries;
     let end = entries.len();
@@ -141,6 +152,7 @@ fn late_starts(automaton: &mut Automaton, candidate: &Candidate) -> Vec<Edit> {
         }
         let delays = long_delays(candidate).filter(|it| *it > start);
         let first = delays.clone().next().unwrap_or(end);
+        // Each step is a pair of its position and its thread.
         let later = steps(entries).filter(|it| it.1 == thread && it.0 >= first);
         let ends = later.rev().take(MAX_STARTS).map(|it| it.0);
         let ends = [end].into_iter().chain(ends);
@@ -159,7 +171,8 @@ fn rounds(_: &mut Automaton, candidate: &Candidate) -> Vec<Edit> {
         let is_equal = |it: &usize| entries[*it].action == entries[start].action;
         let later = Vec::from_iter((start + 1..entries.len()).filter(is_equal));
         let earlier = (0..start).filter(is_equal).count();
-        // All rounds, each half, each quarter and so on, and all but the first round.
+        // Remove all rounds, all but the first round, or an aligned block of 1, 2, 4 or more rounds. `earlier` counts the rounds
+        // before this step, and each count is a number of rounds to remove.
         let counts = (1..=later.len()).filter(|it| {
             *it == later.len() && earlier <= 1 || it.is_power_of_two() && earlier % it == 0
         });
@@ -173,6 +186,7 @@ fn rounds(_: &mut Automaton, candidate: &Candidate) -> Vec<Edit> {
     edits.collect()
 }
 
+/// Lists edits that remove all faults of one thread, and then edits that remove a single fault.
 fn faults(automaton: &mut Automaton, candidate: &Candidate) -> Vec<Edit> {
     let entries = &candidate.script.entries;
     let faults = (0..entries.len()).filter(|it| is_fault(automaton, &entries[*it]));
@@ -181,7 +195,7 @@ fn faults(automaton: &mut Automaton, candidate: &Candidate) -> Vec<Edit> {
     threads.chain(faults.map(Edit::RemoveFault)).collect()
 }
 
-/// Removes the drift of all clocks, of all but one, or of one.
+/// Lists edits that remove the drift of all clocks, of all clocks but one, or of a single clock.
 fn drifts(automaton: &mut Automaton, candidate: &Candidate) -> Vec<Edit> {
     let (clocks, rates) = (
         &automaton.program().adversary.clocks.all,
@@ -202,14 +216,16 @@ fn drifts(automaton: &mut Automaton, candidate: &Candidate) -> Vec<Edit> {
     edits.collect()
 }
 
-/// Removes the offsets of all clocks, or of one.
+/// Lists edits that remove the offsets of all clocks, or of a single clock.
 fn offsets(automaton: &mut Automaton, candidate: &Candidate) -> Vec<Edit> {
     if candidate.cost.clock_errors == 0 || candidate.script.entries.is_empty() {
         return Vec::new();
     }
+    // The edges of the initial location's first action are the possible choices of offsets.
     let all = automaton.edges_of(INITIAL, 0);
     let event = |edge: EdgeId| &automaton.edges[edge].event;
     let errors = |edge| clock_errors(&automaton.product, Some(event(edge)), &[]);
+    // The edges that differ from `edge` in one choice, and have fewer clock errors.
     let better = |edge: EdgeId| {
         let is_close = move |it: &EdgeId| different_choices(event(*it), event(edge)) == 1;
         let close = all.clone().filter(is_close);

@@ -1,4 +1,16 @@
-//! Executes an action in a compiled state. The steps are those of [`interpreted`](crate::zones::automaton::interpreted).
+//! Executes an action in a compiled state of a model with real durations. The stages are the same as in
+//! [`interpreted`](crate::zones::automaton::interpreted).
+//!
+//! A compiled state has *slots*, which are the model's variables, and a list of running *timers*. A *countdown* is a slot that refers
+//! to a timer. An *action* is an event before its choices are made, and each way of making them gives an *outcome*. An action's
+//! `guard` is the index of the timer that it waits for.
+//!
+//! - An *expiry* is the event in which a timer ends.
+//! - A *remainder* is an extra timer that ends when another timer has a given time left, so that code can test `left of`. A *ghost*
+//!   is a timer that only the *monitors* see, which detect violations.
+//! - A *wake-up* is the end of a thread's wait, or the reply that makes the thread ready. The search can *merge* it with the thread's
+//!   next step or pause. The timer then has *slack*: its end may be postponed until that step.
+//! - *Marks* are the bits of a transition that liveness conditions test.
 
 use fencepost_compiler::ir::{Input, Procedure, Trace};
 use fencepost_compiler::timed::DEADLINES;
@@ -44,6 +56,7 @@ struct Transition<'a> {
 }
 
 impl Execution<'_> {
+    /// Builds the initial state.
     pub(super) fn initial(&mut self) -> Option<State> {
         let mut state = State {
             slots: self.rules.timed.rules.initial(),
@@ -66,6 +79,7 @@ impl Execution<'_> {
     ) -> Option<()> {
         let (rules, slots) = (self.rules, &source.slots[..]);
         let timer = action.guard.map(|it| &source.timers[it]);
+        // The thread that this action wakes up, if the wake-up can be merged.
         let wakes = match timer.map(|it| it.site) {
             Some(Site::Wait(thread)) => Some(thread),
             _ => rules.receiver_of_reply(slots, &action.event),
@@ -73,6 +87,8 @@ impl Execution<'_> {
         let wakes = wakes.filter(|it| rules.place(slots, *it).has_wakeups);
         self.execute(source, &action.event, outcomes)?;
         if let Some(thread) = wakes.filter(|_| timer.is_some_and(|it| it.slack > 0)) {
+            // Replace each outcome that wakes the thread by the outcomes of the thread's next steps and pauses. Their labels get the
+            // wake-up as `event`, and the step or pause as `then`.
             for wakeup in smallvec::SmallVec::<_, 2>::from_iter(outcomes.drain(..)) {
                 if !has_woken(wakeup.label.faults, &wakeup.target.timers, thread) {
                     outcomes.push(wakeup);
@@ -97,6 +113,7 @@ impl Execution<'_> {
         Some(())
     }
 
+    /// Appends the outcomes of one event, without merging wake-ups.
     fn execute(
         &mut self,
         source: &State,
@@ -119,6 +136,7 @@ impl Execution<'_> {
         expired.timers.clone_from(&source.timers);
         end_timer(&mut expired.timers, timer);
         self.expose_remainders(&mut expired)?;
+        // All expiries share one procedure, which reads from this slot which timer ends. Its transitions have no marks.
         expired.slots[usize::from(timed.expiring)] = handle(timer);
         self.run(source, Some(&expired), (&timed.expiry, 0), event, outcomes)?;
         self.buffers.spares.push(expired);
@@ -173,6 +191,7 @@ impl Execution<'_> {
         transition.target.clone_into(&mut state.slots);
         state.slots[usize::from(self.rules.timed.expiring)] = 0;
         let mut old = std::borrow::Cow::Borrowed(transition.timers);
+        // A jump of a clock moves the timers that run on it.
         if let Some(Input::Observation(Observation::Jumped { clock, by }, _)) = trace.inputs.first()
         {
             shift_timers(
@@ -218,6 +237,7 @@ impl Execution<'_> {
         let settlement = Settlement::begin(&mut self.rules.countdowns(state), program, timing, old);
         settlement.add_remainders(&mut state.timers);
         for (site, slot) in &self.rules.timed.deadlines {
+            // The command has left an index into `DEADLINES` in this slot, which is reset here.
             let code = std::mem::take(&mut state.slots[usize::from(*slot)]);
             if let Some(deadline) = DEADLINES[usize::from(code)] {
                 settlement.add_deadline(&mut state.timers, *site, deadline);
@@ -270,11 +290,13 @@ impl Execution<'_> {
         Some(())
     }
 
+    /// Delivers the replies that decide nothing on the same edge that sends them, and removes the timers of their delays.
     fn deliver_early_replies(&mut self, state: &mut State) -> Option<()> {
         let (rules, timed) = (self.rules, &self.rules.timed);
         let Some(procedure) = &timed.early_replies else {
             return Some(());
         };
+        // Remember each reply's countdown and its slot. The procedure clears the slots of the replies that it delivers.
         let replies = timed.messages.iter().filter(|it| it.is_reply(&state.slots));
         let delays = replies.map(|it| usize::from(it.delay));
         let mut replies: smallvec::SmallVec<_, 8> =
@@ -294,6 +316,7 @@ impl Execution<'_> {
         self.expose_remainders(state)
     }
 
+    /// Gives slack to the timers of waits and replies whose wake-ups can be merged.
     fn postpone_wakeups(&self, State { slots, timers, .. }: &mut State) -> Option<()> {
         let (timed, step) = (
             &self.rules.timed,

@@ -1,4 +1,16 @@
-//! [`Rules`]: which commands are enabled in a compiled state, and how its clients and servers are renamed.
+//! [`Rules`]: which commands are enabled in a compiled state of a model with real durations, and how its clients and servers are
+//! renamed.
+//!
+//! A compiled state has *slots*, which are the model's variables, and a list of running *timers*. A *countdown* is a slot that refers
+//! to a timer. A *command* is a guard and a body, and it stands for one *event*. An *action* is an enabled event, together with the
+//! timer that it waits for.
+//!
+//! Apart from the name of the type, a *rule* is a `when` rule of a service. While such a rule is *due*, it must run before any other
+//! command. Time cannot pass while a rule is due or an *urgent* condition holds.
+//!
+//! Symmetry reduction stores only one of the states that differ in the names of identical clients or servers. A *domain* is a set of
+//! such clients or servers. Its members are sorted by their *signatures*, which are hashes of their data, through *transpositions*,
+//! which each exchange two members.
 
 use std::collections::HashMap;
 
@@ -25,14 +37,15 @@ pub(super) struct Rules {
     pub(super) timed: Timed,
     /// The evaluator needs this, but records nothing in it that the search reads.
     findings: Findings,
-    /// The commands that can be enabled while no rule is due, and then the commands of rules that are due.
+    /// At index 0, the commands that can be enabled while no rule is due. At index 1, the commands of the rules that are due.
     candidates: [Vec<Candidate>; 2],
     by_event: HashMap<Event, Vec<Candidate>, FixedState>,
     /// For each thread, the commands of its steps and of the pauses that can stop it.
     steps_and_pauses: TiVec<ThreadId, Vec<Candidate>>,
     pub(super) normaliser: Normaliser,
+    /// For each transposition, the slots that it exchanges.
     exchanges: Vec<SlotExchange>,
-    /// One for each of the symmetry's domains.
+    /// For each of the symmetry's domains, the hasher that computes the signatures.
     hashers: Vec<Hasher>,
 }
 
@@ -41,6 +54,7 @@ pub(super) struct Rules {
 struct Candidate {
     command: u32,
     slot: u16,
+    /// The lowest and the highest value with which the command can be enabled.
     values: [u16; 2],
 }
 
@@ -52,6 +66,7 @@ impl Candidate {
         ) {
             (Some(&(slot, value)), _) => (slot, [value, value]),
             (None, Some(slot)) => (slot, [1, u16::MAX]),
+            // Nothing is known about the guard, so every state passes the test.
             (None, None) => (0, [0, u16::MAX]),
         };
         Candidate {
@@ -68,6 +83,7 @@ impl Candidate {
 }
 
 impl Rules {
+    /// Compiles the program. Returns `None` if it cannot be compiled, or if its compiled states cannot be renamed.
     pub(super) fn new(context: Context<'_>) -> Option<Rules> {
         let (timed, program) = (Timed::new(context.product).ok()?, context.program());
         let system = timed.rules.system();
@@ -152,7 +168,8 @@ impl Rules {
         })
     }
 
-    /// The command of an event that is enabled.
+    /// The command of an event, which must be enabled. The guard of the last possible command therefore does not need to be
+    /// evaluated.
     pub(super) fn command(&self, event: &Event, slots: &[u16]) -> Option<&Command> {
         let mut possible = self
             .by_event
@@ -184,6 +201,7 @@ impl Rules {
         Some(commands)
     }
 
+    /// Lists the actions of a state, and says whether time may pass in it.
     pub(super) fn actions(&self, context: Context<'_>, state: &State) -> Option<Actions> {
         let slots = &state.slots[..];
         let is_rule_due = self.holds(&self.timed.is_rule_due, slots)?;
@@ -198,6 +216,7 @@ impl Rules {
             };
             all.push(Action { event, guard });
         };
+        // No timer can end before the event `Begin`, which chooses the initial state.
         let mut has_begun = true;
         self.enabled(
             &self.candidates[usize::from(is_rule_due)],
@@ -243,7 +262,7 @@ impl Rules {
         &thread.places[usize::from(slots[usize::from(thread.location)])]
     }
 
-    /// Renames a state into the standard order, and returns how.
+    /// Renames a state's clients and servers into the standard order, and returns the permutation that it has applied.
     pub(super) fn normalise(&self, symmetry: &Symmetry, state: &mut State) -> Permutation {
         let permutation = symmetry.sort(
             &mut state.slots,
@@ -254,6 +273,7 @@ impl Rules {
         permutation
     }
 
+    /// Renames a state's clients and servers by a given permutation.
     pub(super) fn rename(&self, symmetry: &Symmetry, permutation: &Permutation, state: &mut State) {
         for transposition in permutation.transpositions() {
             self.exchanges[*transposition].apply(&mut state.slots);
@@ -261,6 +281,7 @@ impl Rules {
         self.finish_renaming(symmetry, permutation, state);
     }
 
+    /// Renames the timers and sorts the monitors' slots again, after the slots have been exchanged.
     fn finish_renaming(&self, symmetry: &Symmetry, permutation: &Permutation, state: &mut State) {
         if !permutation.transpositions().is_empty() {
             symmetry.rename_timers(permutation, &mut self.countdowns(state));
@@ -278,6 +299,7 @@ impl Rules {
     }
 }
 
+/// A compiled state in the form that the interpreter's code for timers expects, so that both share that code.
 struct WithRules<'a> {
     rules: &'a Rules,
     state: &'a mut State,
@@ -292,6 +314,7 @@ impl Countdowns for WithRules<'_> {
     fn each_countdown(&mut self, _: &Program, mut visit: impl FnMut(Countdown<'_>)) {
         let slots = &mut self.state.slots[..];
         for it in &self.rules.timed.countdowns {
+            // A countdown is stored with the offset `base`, and the value 0 means that it does not have a timer.
             let mut value = slots[usize::from(it.slot)].saturating_sub(it.base);
             if value == 0 {
                 continue;
