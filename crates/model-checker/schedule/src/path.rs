@@ -232,7 +232,7 @@ impl Walk {
                 || !self.product.ends_with_round(&self.events, time)
             {
                 let title = format!(
-                    "the events before this one are no round that can repeat until {}",
+                    "the events before this one are not a round that can repeat until {}",
                     instant(program, entry.time)
                 );
                 return Err(self.obstacle(entry, title));

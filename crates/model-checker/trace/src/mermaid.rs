@@ -281,10 +281,11 @@ fn id(client: ClientId) -> String {
 
 /// A service's participant id.
 fn role(trace: &Trace, service: ServiceId) -> String {
-    match phrase::service(trace.program(), service).as_str() {
-        "lock service" => "lock".to_string(),
-        "resource" => "resource".to_string(),
-        _ => format!("service{service}"),
+    match phrase::role(trace.program(), service) {
+        Some(phrase::Role::Lock) => "lock".to_string(),
+        _ if trace.program().services[service].name == "resource" => "resource".to_string(),
+        Some(phrase::Role::Resource) => "resource".to_string(),
+        None => format!("service{service}"),
     }
 }
 

@@ -62,15 +62,28 @@ pub(super) fn thread_of_several(program: &Program, thread: ThreadId) -> Option<S
     (threads > 1).then(|| printable(&it.name))
 }
 
-/// A service's display name. The library's `lock` and `store` are named by role.
-pub(super) fn service(program: &Program, service: ServiceId) -> String {
+/// The part that one of the library's services plays.
+#[derive(Clone, Copy)]
+pub(super) enum Role {
+    Lock,
+    Resource,
+}
+
+pub(super) fn role(program: &Program, service: ServiceId) -> Option<Role> {
     let mut services = program.services.iter();
     match program.services[service].name.as_str() {
-        "lock" => "lock service".to_string(),
-        "resource" | "store" if services.any(|other| other.name == "lock") => {
-            "resource".to_string()
-        }
-        other => printable(other),
+        "lock" => Some(Role::Lock),
+        "resource" | "store" if services.any(|other| other.name == "lock") => Some(Role::Resource),
+        _ => None,
+    }
+}
+
+/// A service's display name. The library's `lock` and `store` are named by their role.
+pub(super) fn service(program: &Program, service: ServiceId) -> String {
+    match role(program, service) {
+        Some(Role::Lock) => "lock service".to_string(),
+        Some(Role::Resource) => "resource".to_string(),
+        None => printable(&program.services[service].name),
     }
 }
 

@@ -12,6 +12,9 @@ const SHOWN_AT_AN_END: usize = 4;
 /// A timed trace keeps this many consecutive writes by one client. Keeping all would take quadratic memory.
 const LONGEST_RUN: usize = 4;
 
+/// Follows the number of writes in an abridged value. A timeline keeps it on the line of that number.
+pub(super) const APPENDED: &str = " appended";
+
 /// The value that a client writes: its copy, if any, with itself appended.
 pub(super) fn appended(
     program: &Program,
@@ -60,7 +63,7 @@ pub(super) fn show(program: &Program, value: &[ClientId]) -> String {
     let end = joined(program, &value[value.len() - SHOWN_AT_AN_END..]);
     match program.timing {
         Some(_) => format!("'{begin}…{end}'"),
-        None => format!("'{begin}…{end}' ({} appended)", value.len()),
+        None => format!("'{begin}…{end}' ({}{APPENDED})", value.len()),
     }
 }
 

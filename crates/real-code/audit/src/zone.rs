@@ -157,7 +157,7 @@ impl FromStr for Zone {
         };
         let zone = text.parse().ok().map(Zone::fixed).or_else(named);
         zone.ok_or_else(|| {
-            "that is no known zone; write it as `UTC`, as an offset such as `+01:00`, or as a name such as `Europe/Berlin`".to_owned()
+            "that is not a known zone; write it as `UTC`, as an offset such as `+01:00`, or as a name such as `Europe/Berlin`".to_owned()
         })
     }
 }

@@ -97,9 +97,9 @@ pub fn claims(properties: &[PropertyId], program: &Program) -> String {
 pub fn needed_pace(program: &Program) -> Option<&'static str> {
     program.mode.has_fast_steps.then(|| {
         if program.measures_time() {
-            "This needs steps that take less than a tick, which is no fault."
+            "This needs steps that take less than a tick, which is not a fault."
         } else {
-            "This needs one client or thread to overtake another, which is no fault."
+            "This needs one client or thread to overtake another, which is not a fault."
         }
     })
 }

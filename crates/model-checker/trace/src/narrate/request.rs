@@ -17,6 +17,7 @@ use super::{Narration, Narrator, grouped, refusal};
 use crate::calls::{Call, Stage};
 use crate::phrase::{self, lock_suffix, of_lock, plain, prefixed};
 use crate::timeline::cell::{TextStyle, non_breaking};
+use crate::value::APPENDED;
 use crate::{queries, variables};
 
 /// One call statement at all its servers.
@@ -389,7 +390,7 @@ impl Request<'_> {
         let value = |data| {
             trace
                 .show(trace.accessed(position, self.calls[self.calls.len() - 1].at, data))
-                .replace(" appended", "\u{a0}appended")
+                .replace(APPENDED, &non_breaking(APPENDED))
         };
         let counters = variables::compared(program, &step.after, field.service, self.servers[0]);
         out.counters.clone_from(&counters);

@@ -425,7 +425,7 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
             bound.place
         );
         if history.lacks_start_rule && timeline.record(new.first).op == Op::Hold {
-            message += ". A `hold` that a holder repeats is no start; \
+            message += ". A `hold` that a holder repeats is not a start; \
                         give the rule for a start `op = [\"idle\", \"hold\"]`";
         }
     }

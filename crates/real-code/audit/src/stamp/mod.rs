@@ -159,8 +159,9 @@ pub(crate) fn in_field(text: &str, given: Option<Zone>) -> Option<Reading> {
         if rest.is_empty() || is_comment(&stamp) {
             return Ok(stamp);
         }
-        let why =
-            format!("`{rest:.40}` is no known zone; write the zone as an offset, such as `+01:00`");
+        let why = format!(
+            "`{rest:.40}` is not a known zone; write the zone as an offset, such as `+01:00`"
+        );
         let may_be_a_zone = stamp.zone.is_none() && rest.starts_with(char::is_alphabetic);
         Err(Refusal {
             unclear: may_be_a_zone.then(|| Unclear {

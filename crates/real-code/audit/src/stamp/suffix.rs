@@ -228,7 +228,7 @@ impl<'a> Suffix<'a> {
             ))
         };
         if self.is_malformed {
-            return error("its end is no valid zone");
+            return error("its end is not a valid zone");
         }
         let utc = (self.is_utc || self.is_zulu).then_some(Offset::UTC);
         let in_region = |zone: &TimeZone| match zone.to_ambiguous_timestamp(civil(local)).offset() {

@@ -250,11 +250,11 @@ fn an_unclear_part_is_refused_although_a_zone_is_given() {
         ("2026-03-04 18:00:00 CST", "-06:00 or -05:00 or +08:00"),
         ("Wed, 04 Mar 2026 15:30:00 IST", "+05:30"),
         ("2026-03-04 05:00:00 ET", "not known"),
-        ("2026-03-04 15:30:00 GMT+5.5", "no valid zone"),
-        ("2026-03-04 15:30:00 +530", "no valid zone"),
-        ("2026-03-04 15:30:00+05:3", "no valid zone"),
-        ("2026-03-04 15:30:00 +05:75", "no valid zone"),
-        ("2026-03-04T11:00:00A", "no valid zone"),
+        ("2026-03-04 15:30:00 GMT+5.5", "not a valid zone"),
+        ("2026-03-04 15:30:00 +530", "not a valid zone"),
+        ("2026-03-04 15:30:00+05:3", "not a valid zone"),
+        ("2026-03-04 15:30:00 +05:75", "not a valid zone"),
+        ("2026-03-04T11:00:00A", "not a valid zone"),
         ("2026-03-04 11:00:00 CET-1", "contradict"),
         ("2026-03-04T11:00:00Z+01:00", "contradict"),
         ("2026-03-04T11:00:00+05:00[Europe/Paris]", "contradict"),
@@ -276,7 +276,7 @@ fn an_unclear_part_is_refused_although_a_zone_is_given() {
     }
     for place in &PLACES[..4] {
         let error = start("2026-03-04 11:00:00 Berlin", *place, "UTC").unwrap_err();
-        assert!(error.contains("`Berlin` is no known zone"), "{error}");
+        assert!(error.contains("`Berlin` is not a known zone"), "{error}");
     }
 }
 

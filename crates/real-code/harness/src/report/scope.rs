@@ -274,7 +274,7 @@ impl Report {
         let keepalive = if options.server.relies_on_keepalives()
             || findings.traits.outlives_isolation
         {
-            " TCP keepalives are not simulated, so a lock that an isolated session keeps is no finding."
+            " TCP keepalives are not simulated, so a lock that an isolated session keeps is not reported."
         } else {
             ""
         };

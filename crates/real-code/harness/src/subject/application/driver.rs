@@ -228,7 +228,7 @@ impl Driver for Copies {
         if let Some(address) = run.lane.workers[copy].clock.take_refused_address()? {
             run.record.refused.insert(address);
             let text =
-                format!("is refused a connection to {address}, which is no server of the test");
+                format!("is refused a connection to {address}, which is not a server of the test");
             run.add_repeatable_step(copy, text);
         }
         let mut printed = run.lane.workers[copy].take_error();
