@@ -276,9 +276,9 @@ fn the_other_terms_name_a_page_of_the_manual() {
 
 /// The words of the first report that have no technical meaning.
 const PLAIN_WORDS: &str = "\
-    all and before browse builds but can data every explain fencepost from gets happen has http \
-    its lists lost more newer not nothing off older one open replaced replaces seen shows the \
-    then under verbose with without works worse";
+    all and based before breaks browse but can covering data every explain fencepost from \
+    happen has http its lists lost more newer not off older one open other replaces seen \
+    shortest shows the then under verbose with without works";
 
 #[test]
 #[ignore = "slow"]

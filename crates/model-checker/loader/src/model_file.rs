@@ -484,7 +484,7 @@ impl ModelFile {
         self.configured(variant, &[], overrides).map_err(|error| {
             let is_fenced = |it: &&Variant| it.name.split('-').any(|it| it == "fenced");
             let fenced = self.variants.iter().find(is_fenced);
-            let help = fenced.filter(|_| error.has_cause(Cause::NoFencingRule));
+            let help = fenced.filter(|_| error.has_cause(Cause::NoRuleToSet));
             error.help(help.map(|it| format!("try `--variant {}`", it.name)))
         })
     }

@@ -213,7 +213,7 @@ fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
                     (Some(_), None) => {
                         Help::from("name your storage too: `--storage sql`, `s3` or `api`")
                     }
-                    (None, None) => Help::with_cause(Cause::NoFencingRule, NO_FENCING_RULE),
+                    (None, None) => Help::with_cause(Cause::NoRuleToSet, NO_FENCING_RULE),
                 },
             ]));
         }

@@ -33,8 +33,8 @@ pub struct Suggestion {
 pub enum Cause {
     /// A duration has a unit, but the model counts ticks.
     NeedsStep,
-    /// `--fencing` is given for a model that has no rule to set.
-    NoFencingRule,
+    /// An option sets the rule of a store, but the model has no such rule.
+    NoRuleToSet,
 }
 
 /// One line of help. A string converts to help without suggestions.

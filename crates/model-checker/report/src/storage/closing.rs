@@ -284,8 +284,9 @@ fn way_out(storage: StorageCheck<'_>) -> Option<String> {
     });
     let others = Vec::from_iter(others.map(SingleFault::word)).join(",");
     let key = SingleFault::KEY;
-    let accept = (!others.is_empty())
-        .then(|| format!("To accept the risk, check only the rows that pass: `--set {key}={others}`."));
+    let accept = (!others.is_empty()).then(|| {
+        format!("To accept the risk, check only the rows that pass: `--set {key}={others}`.")
+    });
     let own = row.fault.map(SingleFault::word).unwrap_or_default();
     let decide = match row.as_it_is {
         Cell::Undecided if check.cut_off_after_verdicts().is_some() => {
