@@ -67,6 +67,7 @@ impl Trace {
     }
 }
 
+/// Whether some requests of the step reach their servers while other requests are lost.
 fn is_partial(step: &Step) -> bool {
     let is_lost = |seen: &Observation| matches!(seen, Observation::Lost { answer: false, .. });
     let arrived = |seen: &Observation| matches!(seen, Observation::Called { .. });

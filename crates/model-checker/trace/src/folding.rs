@@ -1,6 +1,8 @@
 //! Replays a written schedule without a step for each idle tick, so that a long wait takes no memory.
 //!
-//! A run of idle ticks becomes one delay, as in a timed trace. [`Event::unfolded`] turns that back into ticks.
+//! A *tick* is the model's unit of time. A tick is *idle* if it only advances countdowns (waits, timers and leases) and none of them
+//! ends. *Folding* replaces a run of idle ticks with one delay, as in a trace of a model with real durations. [`Event::unfolded`]
+//! turns the delay back into ticks.
 
 use fencepost_semantics::interpreter::{
     Event, ModelError, Observation, Product, State, TimeEvent, Value,
@@ -13,8 +15,8 @@ use crate::{Frame, Step, Trace};
 const UNFOLDED_TICKS: usize = 16;
 
 impl Trace {
-    /// Replays a path once for each of `models`, which differ in their monitors. Ticks before the loop are folded if
-    /// they are idle in all, so the traces have the same positions.
+    /// Replays a path once for each of `models`, which differ only in the properties that they monitor. A tick before the loop (the
+    /// part that repeats forever) is folded only if it is idle in every model, so the steps have the same indices in all traces.
     ///
     /// # Errors
     ///
@@ -81,7 +83,7 @@ impl Step {
     }
 }
 
-/// Adds the last step to the one before it.
+/// Merges the last step, an idle tick, into the delay before it.
 fn fold_last(steps: &mut Vec<Step>) {
     let tick = steps.pop().expect("a tick has been replayed");
     let wait = steps.last_mut().expect("idle ticks precede it");
@@ -90,7 +92,7 @@ fn fold_last(steps: &mut Vec<Step>) {
     wait.after = tick.after;
 }
 
-/// How many waits, timers and leases run.
+/// Counts the waits, timers and leases that are running.
 fn countdowns(state: &State) -> usize {
     let of_services = state
         .services

@@ -1,5 +1,8 @@
 //! Finds the tests (the conditions in the model's code) that a step evaluates, the values that they read, and who wrote those values.
 //! An explanation quotes them to say why a request was accepted or rejected.
+//!
+//! A *position* is the index of a step in the trace. A *routine* is a compiled block of the model's code, such as a thread or an
+//! operation of a service. A step's *journal* lists the variables that the step reads and writes.
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Base, CodeId, Expr, Instruction, Pc, Place, Type};
@@ -18,6 +21,7 @@ use crate::{calls, changes, variables};
 pub(super) struct Test<'a> {
     context: &'a Context<'a>,
     pub position: usize,
+    /// The routine that contains the test, and the test's instruction number in that routine.
     pub at: (CodeId, Pc),
     pub condition: &'a Expr,
     /// The index of the test among the instructions that the step runs.
@@ -104,7 +108,7 @@ impl<'a> Test<'a> {
         reads(self.context, self.position, self.at.0, self.condition)
     }
 
-    /// Whether its own step has changed a location before it.
+    /// Whether the same step has already changed the location when it evaluates this test.
     fn follows_change(&self, location: &Location) -> bool {
         let earlier = &self.context.trace.steps[self.position].lines[..self.index];
         self.context.trace.journal(self.position).iter().any(|entry| {
@@ -112,8 +116,8 @@ impl<'a> Test<'a> {
         })
     }
 
-    /// "`refuse if token < bar` (line 9) with token = 1, bar = 2", without the values that the step has changed or
-    /// that differ by server.
+    /// Quotes the test with its inputs: "`refuse if token < bar` (line 9) with token = 1, bar = 2". It leaves out values that the
+    /// step has already changed, and values that differ between servers.
     pub(super) fn describe(&self) -> Option<String> {
         let program = self.context.program;
         let values = self
@@ -154,7 +158,8 @@ impl<'a> Test<'a> {
         })
     }
 
-    /// The last assignment, from the step `since` on, of a value that it gets as an argument, or else that it reads.
+    /// Returns the last assignment, from the step `since` on, to a value that the test reads or receives as an argument. An
+    /// assignment to a client's variable is preferred to an assignment to a service's variable.
     pub(super) fn last_write(&self, since: usize) -> Option<Fact> {
         let source = |location: &Location| match location.scope {
             Scope::Routine(_) => self.argument_source(location.variable),
@@ -172,6 +177,7 @@ impl<'a> Test<'a> {
         Some(last.fact(self.context, Rank::Reason))
     }
 
+    /// Finds the assignment that set the variable which the caller passed as this argument.
     fn argument_source(&self, argument: u16) -> Option<Assignment> {
         let context = self.context;
         let request = *context.executed(self.position).first()?;
@@ -190,7 +196,7 @@ impl<'a> Test<'a> {
     }
 }
 
-/// The locations of an expression in a routine that a step reads.
+/// Returns the variables of `expression`, which is in the routine `code`, that the step really reads.
 fn reads(context: &Context<'_>, position: usize, code: CodeId, expression: &Expr) -> Vec<Location> {
     let (program, mut reads) = (context.program, Vec::new());
     for entry in context.trace.journal(position) {

@@ -1,4 +1,9 @@
-//! The writes on which a violation depends, and those that come too late.
+//! Finds the assignments, races and unreplicated messages that explain a violation.
+//!
+//! Each function proposes *facts*, which are candidate sentences for the explanation. The *witness* is the evidence for the
+//! violation, and a *party* is a client that the violation involves. The *slice* is the set of steps on which the violation depends.
+//! A *position* is the index of a step. A *plain* variable is declared by the model's author, and is not a lease, a timer or
+//! protected data. In a liveness counterexample, the *loop* is the final part of the trace, which repeats forever.
 
 use std::cmp::Reverse;
 
@@ -20,8 +25,8 @@ use crate::slice::{Race, is_plain};
 /// Further assignments are rarely related to the violation.
 const MAX_ORIGINS: usize = 2;
 
-/// The nearest assignments to the values that a property is about. For a lock, only flags count: those that a party
-/// sets before it loses the lock, and those that stay set in a loop.
+/// Returns the nearest assignments to the values that a property is about. For a property of a lock, only yes/no variables count:
+/// the flags that a party sets before it loses the lock, and the flags that stay set in a loop.
 pub(super) fn origins(context: &Context<'_>, witness: &Witness, parties: &[Party]) -> Vec<Fact> {
     let (trace, program) = (context.trace, context.program);
     let is_relevant = |(position, location): &&(usize, Location)| {
@@ -75,11 +80,12 @@ pub(super) fn harmful_write(context: &Context<'_>, variables: &[Location]) -> Op
     )
 }
 
-/// The last check that another's write has outdated before its client acts on it.
+/// Describes the last check-then-act race: a client reads a value, and another write changes the value before the client acts.
 pub(super) fn race(context: &Context<'_>, parties: &[Party]) -> Option<Fact> {
     let (trace, program) = (context.trace, context.program);
     let client = |position: usize| trace.steps[position].client(program);
     let changes = |it: &Entry| matches!(it, Entry::Store { location, .. } if changes::is_of_service(location));
+    // A read counts as a check if its step does not write any variable of a service.
     let is_check = |race: &Race| !trace.journal(race.read).iter().any(changes);
     // After a loss, only the holder's checks count, and the reads of whoever takes the lock from it.
     let concerns = |race: &Race, party: &Party, lost: usize| {
@@ -125,14 +131,14 @@ pub(super) fn race(context: &Context<'_>, parties: &[Party]) -> Option<Fact> {
     )
 }
 
-/// The last message between servers that is refused or has not arrived, if its receiver later serves a client.
+/// Describes the last message between servers that was rejected or has not arrived, if its receiver later serves a client.
 pub(super) fn unreplicated(
     context: &Context<'_>,
     witness: &Witness,
     parties: &[Party],
 ) -> Option<Fact> {
     let program = context.program;
-    // With a storage, the servers replicate only the lock, so a message cannot matter once that is lost.
+    // With a storage, the servers replicate only the lock, so a message cannot matter once the lock is lost.
     let losses = parties.iter().filter_map(|party| party.lost);
     let lost = losses.min().filter(|_| context.has_storage());
     let end = lost.unwrap_or(context.slice.length.saturating_sub(1));

@@ -1,4 +1,8 @@
-//! A cycle of clients, each of which waits for a lock that the next one holds.
+//! Finds a deadlock: a cycle of clients, each of which waits for a lock that the next client holds.
+//!
+//! A deadlock either lasts forever, or ends when a lease expires. A client holds a lock while it has a *quorum*, which means leases
+//! from enough servers. An *attempt* to acquire a lock begins with the client's `want` statement. The *witness* is the evidence for
+//! the violation, a *party* is a client that the violation involves, and a *position* is the index of a step.
 
 use fencepost_language::program::{ClientId, LockId, Machine, Program};
 use fencepost_oracle::{Contention, Witness};
@@ -45,6 +49,7 @@ impl Deadlock {
         endless.or_else(|| (parties.iter()).find_map(|party| Deadlock::expiring(context, party)))
     }
 
+    /// Finds a cycle that lasts through every step of the trace's loop, which is the part that repeats forever.
     fn endless(context: &Context<'_>, stuck: &Contention) -> Option<Deadlock> {
         let trace = context.trace;
         let repeated = trace.loop_from?..trace.steps.len();
@@ -62,6 +67,7 @@ impl Deadlock {
         Some(Deadlock { members, end: None })
     }
 
+    /// Finds a cycle that ends only because a member's lease expires, so that another member's waiting attempt succeeds.
     fn expiring(context: &Context<'_>, party: &Party) -> Option<Deadlock> {
         let (trace, lost) = (context.trace, party.lost?);
         let expiries = (party.acquired?..=lost).filter(|step| loss::is_expiry(context, *step));
@@ -89,7 +95,8 @@ impl Deadlock {
         self.end.is_none()
     }
 
-    /// Whether one order of the locks would prevent it. No order helps readers that all want to become the writer.
+    /// Whether acquiring the locks in a fixed order would prevent the deadlock. No order helps readers that all want to become the
+    /// writer.
     pub(super) fn is_about_order(&self, program: &Program) -> bool {
         self.members.iter().all(|member| {
             (program.sharing.family(member.wanted)).all(|blocking| blocking != member.held)
@@ -123,7 +130,7 @@ struct Block {
     held: LockId,
 }
 
-/// The cycle through a client before a step.
+/// Returns the cycle that includes the client `first` just before the step at `position`, if there is a cycle.
 fn cycle(context: &Context<'_>, first: ClientId, position: usize) -> Option<Vec<Member>> {
     let (mut members, mut previous) = (Vec::new(), block(context, first, position)?);
     while members.len() < context.program.clients.len() {
@@ -170,8 +177,8 @@ fn block(context: &Context<'_>, client: ClientId, position: usize) -> Option<Blo
     })
 }
 
-/// The first `want` of a client's attempt that is open before a step, if the lock's service has since refused or
-/// blocked one of its requests.
+/// Returns the step of the first `want` of the client's attempt that is still open at `position`. Returns `None` unless the lock's
+/// service has since rejected or blocked one of the client's requests.
 fn refused_attempt(
     context: &Context<'_>,
     client: ClientId,

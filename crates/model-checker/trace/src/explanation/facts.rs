@@ -9,7 +9,7 @@ use fencepost_language::program::ServiceId;
 
 use crate::phrase::capital;
 
-/// How much a fact explains, the most first.
+/// How much a fact explains. The most important rank comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {
     /// How the lock was lost, a fault, or where a thread waits for ever.
@@ -20,7 +20,7 @@ pub(super) enum Rank {
     Background,
 }
 
-/// What an explanation names however little room it has: each kind of fault, and the steps that decide.
+/// A topic that an explanation always mentions, however little room it has: a kind of fault, or a decisive step.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Subject {
     Pause,
@@ -94,7 +94,7 @@ impl Fact {
         self.times.iter().copied()
     }
 
-    /// Whether an explanation would be incomplete without it.
+    /// Whether an explanation would be incomplete without this fact.
     pub(super) fn is_essential(&self) -> bool {
         self.subject.is_some() || self.rank == Rank::Cause
     }
@@ -110,8 +110,8 @@ pub(super) struct Paragraph {
     pub before_access: String,
 }
 
-/// The best fact about each subject, and the best others that fit into `room` characters, each followed by a space.
-/// The best of all always fits.
+/// Chooses the highest-ranked fact about each subject, and then the best other facts that fit into `room` characters. The
+/// highest-ranked fact of all is always included. Each sentence is followed by a space.
 pub(super) fn paragraph(facts: &[Fact], mut room: usize) -> Paragraph {
     let mut by_rank: Vec<_> = facts.iter().enumerate().collect();
     by_rank.order_by(|(_, it)| it.rank);

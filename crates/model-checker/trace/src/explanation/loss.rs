@@ -1,4 +1,8 @@
-//! How a party lost the lock.
+//! Writes the sentence of an explanation that says how a client lost the lock.
+//!
+//! The client's lease can expire, be ended by a request or a fault, or be replaced by another client's lease. A *party* is a client
+//! that the violation involves, with the steps in which it acquired and lost the lock. A *fact* is a candidate sentence for the
+//! explanation, and a *position* is the index of a step in the trace.
 
 use fencepost_language::program::ServerId;
 use fencepost_semantics::interpreter::{ClearedBy, Observation};
@@ -12,7 +16,7 @@ use crate::leases::{grants, lease_of};
 use crate::phrase;
 use crate::rule::Rule;
 
-/// What ends a party's lease.
+/// Describes what ends a party's lease. Returns `None` if the party does not lose the lock.
 pub(super) fn fact(context: &Context<'_>, party: &Party) -> Option<Fact> {
     let (lock, position) = (party.lock?, party.lost?);
     let (program, actor, at) = (
@@ -93,7 +97,7 @@ fn last_renewal(context: &Context<'_>, party: &Party, server: ServerId) -> Optio
     before.records(context.program, lease).then_some(granted)
 }
 
-/// Whether time ends a lease in a step, by itself or through a rule.
+/// Whether a lease expires in this step, either by itself or through a `when` rule that waits for a timer.
 pub(super) fn is_expiry(context: &Context<'_>, position: usize) -> bool {
     let step = &context.trace.steps[position];
     step.observes(|seen| match seen {
@@ -103,7 +107,7 @@ pub(super) fn is_expiry(context: &Context<'_>, position: usize) -> bool {
     })
 }
 
-/// The names in the test after which another client's request replaces a party's lease.
+/// If another client's request replaces the party's lease, returns the names in the condition that let the request do so.
 pub(super) fn names_in_test(context: &Context<'_>, party: &Party) -> Option<Vec<String>> {
     let (lock, position) = (party.lock?, party.lost?);
     let ends = |seen: &Observation| {

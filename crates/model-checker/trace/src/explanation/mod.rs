@@ -1,9 +1,14 @@
 //! States the cause of a violation in a few sentences.
 //!
-//! The last sentence is the harm, which restates the oracle's witness (`conclusion`) or a user property's condition
-//! (`user`). The sentences before it are facts that the trace shows: the `faults`; the `loss` of the lock by one of the
-//! `parties`, where its `threads` were and why it went on (`beliefs`); the `checks` that let it; the `data` that
-//! decided; a `deadlock`; and who is `waiting` in a loop. `facts` keeps the most important ones.
+//! The last sentence describes the violation itself, and the code calls it the *harm*. It restates the *witness*, which is the
+//! evidence that the oracle (an independent check of the concrete execution) has found. For a property that the user wrote, it
+//! restates the property's condition instead. The modules `conclusion` and `user` write this sentence.
+//!
+//! The sentences before it are *facts* that the trace shows. They are drawn from the *slice*, the steps on which the violation
+//! depends. `parties` finds the clients that are involved. `faults` describes the faults, `loss` how a client lost the lock,
+//! `threads` where its threads were, and `beliefs` why it still believed that it held the lock. `checks` and `data` describe the
+//! conditions and values that let it continue. `deadlock` and `waiting` say who waits for whom. `facts` then keeps the most
+//! important sentences.
 
 mod assignment;
 mod beliefs;
@@ -41,9 +46,9 @@ use facts::Fact;
 use parties::Party;
 pub use symptoms::Symptom;
 
-/// The characters that fill four rows of a report.
+/// The target length of an explanation in characters, which is about four lines of a report.
 const LENGTH: usize = 275;
-/// The characters that the facts may take, however long the harm is.
+/// The facts always get at least this many characters, however long the last sentence is.
 const MIN_ROOM: usize = 150;
 
 /// Why a trace violates a property.
@@ -155,12 +160,12 @@ impl Explanation {
     }
 }
 
-/// What leads to the witness. Among facts of one rank, the earlier ones are preferred.
+/// Collects the facts that lead to the violation. Among facts of the same rank, an earlier fact in the result is preferred.
 fn facts_of(context: &Context<'_>, witness: &Witness, parties: &[Party]) -> Vec<Fact> {
     let has_loss = parties.iter().any(|it| it.lost.is_some());
     let mut facts = faults::facts(context, parties);
     facts.extend(tokens::shared(context, witness));
-    // Then the servers have done what they were asked, and their state explains nothing.
+    // If a client is at fault, the servers have done what they were asked, and their state explains nothing.
     let mut is_clients_mistake = parties.iter().any(|it| it.at_work.is_some());
     let mut unexplained = Vec::new();
     for party in parties {
@@ -188,7 +193,7 @@ fn facts_of(context: &Context<'_>, witness: &Witness, parties: &[Party]) -> Vec<
             }
         }
     }
-    // The conclusion of `unlocked-write` says so itself.
+    // For `unlocked-write`, the last sentence already says that the writer did not have the lock.
     if let Witness::LostUpdate(outdated) = witness {
         facts.extend(beliefs::writes_without_grant(
             context,
@@ -211,8 +216,9 @@ pub fn explain(trace: &Trace, property: impl Into<CheckId>) -> String {
     Explanation::of(trace, property.into(), View::default()).paragraph()
 }
 
-/// In a counterexample to progress, the threads of the holders that lack only a mark, each with the instruction at
-/// which it stays or the last one of the loop that it repeats.
+/// In a counterexample to a progress property, returns the threads of the holders that the witness lists as `unmarked`: all that
+/// they are missing is a mark in the model's code. Each thread comes with the instruction at which it stays, or with the last
+/// instruction of the loop that it repeats.
 #[must_use]
 pub fn unmarked_holders(trace: &Trace, property: CheckId) -> Vec<(ThreadId, Pc)> {
     match trace.loop_from.and_then(|_| witness(trace, property).ok()) {

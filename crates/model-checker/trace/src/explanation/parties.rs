@@ -1,5 +1,9 @@
 //! Finds the *parties* of a violation: the clients that it involves, each with the steps in which it got and lost the lock.
 //! They are taken from the *witness*, which is the oracle's evidence for the violation.
+//!
+//! A *grant* is a quorum of leases that gives a client the lock. In a witness, a *claim* records that a client has the lock or
+//! believes so, and an *action* is something that a client does, such as a write. An action has two steps: `issued`, in which the
+//! client sends it, and `step`, in which it takes effect. Steps are identified by their index in the trace.
 
 use fencepost_language::program::{ClientId, DataId, LockId, ServerId, ThreadId};
 use fencepost_oracle::{Action, Claim, Witness};
@@ -28,7 +32,7 @@ pub(super) struct Party {
 }
 
 impl Party {
-    /// A client that needs the lock from the step `from` on.
+    /// Creates the party for a client that relies on the lock from the step `from` to the step `until`.
     fn new(
         context: &Context<'_>,
         client: ClientId,
@@ -86,7 +90,7 @@ impl Party {
         context.last_observing(0..context.slice.length.min(self.until + 1), holds)
     }
 
-    /// The holder of a lease of one server, or else of a quorum.
+    /// Creates the party for a client that has a lease from `server`, or from a quorum if `server` is `None`.
     fn promised(context: &Context<'_>, claim: &Claim, server: Option<ServerId>) -> Party {
         let (end, client) = (context.slice.length, claim.client);
         let mut party = Party::new(context, client, Some(claim.lock), claim.step, end);
@@ -100,8 +104,8 @@ impl Party {
     }
 }
 
-/// The steps in which a client gains and loses the lock that it relies on from the step `from` on. `holds` tells
-/// whether it has the lock before a step.
+/// Returns the steps `(acquired, lost)` in which a client gains and loses the lock that it relies on from the step `from` on.
+/// `holds` tells whether the client has the lock just before a step.
 fn tenure(
     holds: impl Fn(usize) -> bool,
     from: usize,
@@ -116,7 +120,7 @@ fn tenure(
     )
 }
 
-/// The value of a witness in which a write does the harm.
+/// Returns the protected value that is written, if the violation consists of a write.
 fn written_value(witness: &Witness) -> Option<DataId> {
     match witness {
         Witness::LostUpdate(outdated) | Witness::StaleDecision(outdated, _) => Some(outdated.data),
@@ -125,7 +129,7 @@ fn written_value(witness: &Witness) -> Option<DataId> {
     }
 }
 
-/// A witness dates an effect by the step that performs it, even if a request has asked for it earlier.
+/// Sets `issued` to the step that sent the request for an effect. The witness records only the step that performs the effect.
 fn with_request(context: &Context<'_>, mut effect: Action) -> Action {
     if let Some(request) = context.executed(effect.step).first() {
         effect.issued = effect.issued.min(context.issued(request));
@@ -133,8 +137,8 @@ fn with_request(context: &Context<'_>, mut effect: Action) -> Action {
     effect
 }
 
-/// The parties of a witness, beginning with the one that overwrites a value.
-/// If it names none, they are the clients whose last lease ended while they acted as holder.
+/// Returns the parties of a witness, beginning with the party that overwrites a value. If the witness does not name a client, the
+/// parties are the clients whose last lease ended while they believed that they held the lock.
 pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
     let (trace, end) = (context.trace, context.slice.length);
     let guard = written_value(witness).and_then(|data| context.program.data[data].guard);

@@ -6,7 +6,7 @@
 //!
 //! - A *party* is a client that the violation involves, with the steps in which it got and lost the lock.
 //! - A *position* is an index into the steps of the trace. So are `lost`, `released` and `held`.
-//! - A *place* is the routine and the instruction at which a thread stands. A stopped thread has none.
+//! - A *place* is the routine and the instruction at which a thread stands. A stopped thread does not have a place.
 //! - A *pause* is a fault that suspends a thread or its node while time goes on. `faults` describes those.
 //! - In a model with a *storage*, the library supplies the clients' work on that service. The user has not seen that
 //!   code, so the sentences speak of the client's job and its requests.
@@ -99,7 +99,7 @@ pub(super) fn late_storage(context: &Context<'_>, party: &Party) -> Option<Fact>
     Some(Fact::new(Rank::Cause, first, text).about(Some(Subject::Delay)))
 }
 
-/// The call that a thread is about to make when its client has released the lock, unless that is about the lock.
+/// Describes the call that a thread is about to make when its client releases the lock, unless the call goes to the lock service.
 fn next_call(
     context: &Context<'_>,
     party: &Party,
@@ -191,7 +191,7 @@ fn wait(context: &Context<'_>, thread: ThreadId, position: usize) -> Option<Fact
     Some(Fact::new(Rank::Reason, position - 1, text).naming_times([since].into_iter().chain(until)))
 }
 
-/// Who has last stopped a thread in the steps `from..to`.
+/// Describes the last step in `from..to` that stopped the thread.
 fn stop(context: &Context<'_>, thread: ThreadId, from: usize, to: usize) -> Option<Fact> {
     let position = context.last_observing(from..to, |it| *it == Observation::Stopped(thread))?;
     let (step, known) = (
