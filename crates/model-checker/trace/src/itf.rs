@@ -3,6 +3,9 @@
 //! The variables are `tick`, `event` (the incoming step), `servers`, `clients`, `resource`,
 //! `variables` (all of them, as text) and `violated`. Optional values are `Some` or `None`
 //! variants, as in Quint. A timed trace has `time_ns` in place of `tick`.
+//!
+//! A tick is the model's unit of time, and a *timed* trace comes from a model with real durations. The resource's `bar` is the
+//! highest fencing token that it has seen.
 
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -40,7 +43,8 @@ pub fn draw(trace: &Trace, metadata: &Metadata) -> serde_json::Result<String> {
     })
 }
 
-/// A trace without time, servers or clients. Each state has its event, its variables and the properties that it violates.
+/// Exports a trace that does not have time, servers or clients. Each item of `steps` has the event, the variables as pairs of name
+/// and value, and the names of the violated properties.
 ///
 /// # Errors
 /// As [`draw`].
@@ -85,7 +89,7 @@ fn variables(time: &'static str) -> [&'static str; 7] {
 
 /// Rewrites a trace from [`draw`] for Apalache. It works on the text, since the values would take far more memory.
 ///
-/// No `None` suits all readers. Quint and the `itf` crate use the empty tuple, for which Apalache has no type.
+/// No encoding of `None` suits all readers. Quint and the `itf` crate use the empty tuple, for which Apalache has no type.
 #[must_use]
 pub fn for_apalache(trace: &str) -> String {
     // A string cannot have a raw line break, so this is always the key.

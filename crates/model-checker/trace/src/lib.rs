@@ -1,8 +1,11 @@
 //! Counterexample replay and rendering.
 //!
-//! A search keeps neither absolute times nor data values. [`Trace::replay`] recovers them by
-//! running a path through the interpreter. Renderers read only the resulting [`Trace`], so they
-//! work for any model. In a timed program, every absolute "tick" is a nanosecond.
+//! A counterexample is an execution that violates a property. A search finds it as a path of events, and keeps neither absolute
+//! times nor data values. [`Trace::replay`] recovers them by running the path through the interpreter. Renderers read only the
+//! resulting [`Trace`], so they work for any model.
+//!
+//! A *position* is the index of a step in a trace. A *tick* is the model's unit of time. In a *timed* program, which has real
+//! durations, every absolute "tick" is a nanosecond.
 //!
 //! - Construction: `replay`, `folding`, `leases`.
 //! - Analysis: `calls`, `changes`, `episodes`, `losses`, `rule`, `queries`, `slice`, `timers`.
@@ -74,13 +77,13 @@ use fencepost_semantics::property::CheckSet;
 /// A replayed execution, with absolute times, data values and leases.
 #[derive(Clone, Debug)]
 pub struct Trace {
-    /// The model and its monitors.
+    /// The model, together with the monitors that check its properties.
     pub model: Product,
     /// The initial state.
     pub initial: Frame,
     /// The steps, in order.
     pub steps: Vec<Step>,
-    /// For a lasso, the position where the cycle starts.
+    /// If the execution ends in a cycle that repeats forever (a lasso), the position at which the cycle starts.
     pub loop_from: Option<usize>,
     /// Every lease that a server granted, in the order of the grants.
     pub leases: Vec<LeaseInterval>,
@@ -103,7 +106,7 @@ pub struct Step {
     pub violated: CheckSet,
     /// The grants that it started.
     pub began: Vec<Grant>,
-    /// The instructions executed, in order.
+    /// The instructions executed, in order, each as its routine and its number in that routine.
     pub lines: Vec<(CodeId, Pc)>,
 }
 

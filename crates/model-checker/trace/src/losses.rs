@@ -1,4 +1,6 @@
-//! Finds runs of lost requests, such as the heartbeats during an outage. A run gets one row.
+//! Finds runs of lost requests, such as the heartbeats during an outage, so that the timeline can show each run as one row.
+//!
+//! A *position* is the index of a step in the trace. A step is *covered* if the row of an earlier loss already stands for it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,10 +12,10 @@ use crate::narrate::grouped;
 use crate::queries::is_passive;
 use crate::{Trace, phrase, time};
 
-/// Fewer similar steps are shown one by one.
+/// The smallest number of similar steps that are summarised. Fewer steps are shown individually.
 pub(crate) const MIN_REPEATS: usize = 4;
 
-/// Steps that lose the same request of one thread, while none of its kind arrives.
+/// A series of steps that lose the same request of one thread, during which no such request arrives.
 pub(crate) struct LossRun {
     pub call: Call,
     positions: Vec<usize>,
@@ -21,7 +23,7 @@ pub(crate) struct LossRun {
 
 #[derive(Default)]
 pub(crate) struct LossRuns {
-    /// By the position of the first loss.
+    /// The runs, by the position of their first loss.
     runs: BTreeMap<usize, LossRun>,
     /// The later losses, and the repeated steps in which their thread sends and times out.
     covered: BTreeSet<usize>,
@@ -54,6 +56,7 @@ impl LossRuns {
             .filter_map(|it| Some((it, lost_request(trace, it)?)))
             .into_map();
         for (_, class) in grouped(lost.keys().map(|it| (kind(trace, *it), *it))) {
+            // A run ends where the trace's repeating loop begins, and where the request gets through.
             let continues = |one: &usize, next: &usize| {
                 !trace
                     .loop_from
@@ -103,7 +106,7 @@ impl LossRuns {
     }
 }
 
-/// Equal for steps that lose the same requests and run the same code, whichever wait they come from.
+/// Returns a key that is equal for steps that lose the same requests and run the same code, whichever wait they come from.
 fn kind(trace: &Trace, position: usize) -> impl PartialEq {
     let program = trace.program();
     let calls = calls::of_step(trace, position).into_iter();
@@ -120,7 +123,7 @@ fn kind(trace: &Trace, position: usize) -> impl PartialEq {
     (requests.collect::<Vec<_>>(), lines.collect::<Vec<_>>())
 }
 
-/// The request of a step that does nothing but lose it.
+/// Returns the lost request, if losing that request is all that the step does.
 fn lost_request(trace: &Trace, position: usize) -> Option<Call> {
     let before = trace.before(position);
     if trace.steps[position].faults == 0 && before.node.state.partition.is_none() {
@@ -136,7 +139,7 @@ fn lost_request(trace: &Trace, position: usize) -> Option<Call> {
     (calls.iter().all(is_lost) && is_uneventful(trace, position)).then(|| first.clone())
 }
 
-/// Whether no property is about what the client does in a step.
+/// Whether the step neither violates a property nor does anything that a property watches.
 fn is_uneventful(trace: &Trace, position: usize) -> bool {
     use Observation::{Believes, Effect, Held, Served};
     let step = &trace.steps[position];
@@ -149,7 +152,7 @@ fn is_uneventful(trace: &Trace, position: usize) -> bool {
     step.violated.is_empty() && !step.observes(matters)
 }
 
-/// Whether a step executes such a request of the same client.
+/// Whether the step executes a request of the same client, operation and server as `call`.
 fn executes(trace: &Trace, position: usize, call: &Call) -> bool {
     trace.steps[position].observes(|seen| {
         matches!(*seen, Observation::Called { thread, service, operation, server, .. }

@@ -1,4 +1,7 @@
-//! The `when` rule, action or declared fault that an event runs.
+//! Finds the code of a service that an event runs without a request from a client.
+//!
+//! There are three kinds of such code. A `when` *rule* runs when its condition holds. An *action* is optional: the service may run
+//! it or not. A declared *fault* is a `fault` block of the model. `Rule` describes all three in the same form.
 
 use fencepost_language::program::{
     Base, ClientId, CodeId, Domain, Expr, Program, ServerId, ServiceId, Variable,

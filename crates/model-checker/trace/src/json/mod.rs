@@ -1,5 +1,8 @@
 //! JSON export: every step with its observations and the state after it.
 //! `docs/trace.schema.json` defines the format.
+//!
+//! An *observation* is something that the interpreter reports about a step, such as a new lease or a write. The *witness* lists the
+//! steps that are the evidence for the violation. `loop_from` is the step from which a liveness counterexample repeats forever.
 
 pub(crate) mod streamed;
 mod typed;
@@ -138,7 +141,7 @@ fn steps<'a>(
     let (program, calls) = (trace.program(), calls::tracked(trace));
     let full = move |(position, (view, state)): (usize, _)| {
         let step = &trace.steps[position];
-        // The format names the client but not the thread, so these would be duplicates.
+        // The format names the client but not the thread, so `Forgot` observations of one client's threads would be duplicates.
         let mut forgotten = BTreeSet::new();
         let seen = step.seen.iter().filter(|seen| match **seen {
             Observation::Forgot(thread, data) => {
@@ -169,6 +172,7 @@ fn steps<'a>(
     Streamed::new(views.zip(after).enumerate().map(full))
 }
 
+/// Describes observation number `at` of the step at `position`, if the observation is a read or write of protected data.
 fn access(trace: &Trace, position: usize, at: usize) -> Option<Json> {
     let (kind, thread, data) = match trace.steps[position].seen[at] {
         Observation::Read(thread, data) => ("read", thread, data),

@@ -1,4 +1,7 @@
-//! The parts of a JSON trace that carry typed values: signatures, calls and rules.
+//! Writes the parts of a JSON trace that carry typed values: the signatures of services, calls, and the rules that services run.
+//!
+//! A call appears once for each *stage* that it reaches, such as sent, executed or reply lost, and always with the same id. Servers
+//! are numbered from 1 in the output, and from 0 in the code.
 
 use fencepost_language::program::{Operation, Program, Service, Type, Variable};
 use fencepost_semantics::interpreter::{ObservedValue, Response, Value};
@@ -30,6 +33,7 @@ pub(super) fn call(program: &Program, tracked: &Tracked) -> Json {
         Stage::ReplyLost => "reply-lost",
         Stage::ReplyDelivered => "reply-delivered",
     };
+    // Whether the server gave this response, either in this stage of the call or in the previous stage.
     let had = |response| {
         [Some(call.stage), tracked.previous.map(|it| it.1)]
             .contains(&Some(Stage::Executed(response)))
@@ -86,6 +90,7 @@ fn typed(program: &Program, ty: &Type, value: &Value) -> Json {
     json!({ "type": type_name(ty), "value": plain(program, ty, value) })
 }
 
+/// Converts a value to JSON without the name of its type.
 fn plain(program: &Program, ty: &Type, value: &Value) -> Json {
     match (ty, value) {
         (Type::Choice { words, .. }, Value::Choice(word)) => json!(words[usize::from(*word)]),

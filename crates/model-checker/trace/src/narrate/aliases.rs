@@ -1,4 +1,7 @@
-//! Wordings of release 0.1 that are no longer printed, but by which stored schedules select a step.
+//! Generates the wordings that release 0.1 used for steps. They are no longer printed.
+//!
+//! A stored schedule selects each step by its wording, so the old wordings must still be recognised. An *alias* is such an old
+//! wording. A *lane* is a client's column in the timeline, and a *summary* is the one-line description of a step.
 
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::{Observation, Response, describe_id};
@@ -8,7 +11,8 @@ use super::{Narration, Narrator};
 use crate::calls::Stage;
 use crate::phrase::{self, data_suffix, lock_suffix};
 
-/// Adds the forms of some wordings that count the servers of protected values from 0, and number all ids together.
+/// Adds variants of the wordings with the old numbering, which counted the servers of protected values from 0, and numbered the ids
+/// of all clients in one sequence.
 pub(super) fn with_former_numbers(program: &Program, mut wordings: Vec<String>) -> Vec<String> {
     let former = |text: &String| {
         let mut text = text.clone();

@@ -1,6 +1,8 @@
 //! Narrates deliveries, resumed operations and lost messages.
 //!
-//! Each gets a cell in its service's column of the timeline, and a part of the step's one-line summary.
+//! Each of these events gets a cell in its service's column of the timeline, and a part of the step's one-line summary. A *notice*
+//! is a notification from a service to a client. A *protected value* is data that the lock guards. An *alias* is an older wording by
+//! which a stored schedule can still select the step.
 
 use fencepost_language::program::{Program, ServerId, ServiceId};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
@@ -205,7 +207,7 @@ impl Narrator<'_> {
             .collect()
     }
 
-    /// What an executed request does, with these `changes` of variables, and last its answer.
+    /// Lists what an executed request does, including the given `changes` of variables. The response comes last.
     fn effects(&self, call: &Call, response: Response, changes: Vec<String>) -> Vec<String> {
         let mut effects = self.leases_and_values();
         let has_lease_or_value = !effects.is_empty();

@@ -1,4 +1,7 @@
-//! The comparison that made an operation refuse, evaluated on the state before the step.
+//! Says why an operation rejected a request, by finding the comparison that led to its `refuse` statement.
+//!
+//! The comparison is evaluated on the state before the step. In the example "token 1 < bar 2", `bar` is the variable in which the
+//! store keeps the highest fencing token that it has seen.
 //!
 //! No reason is given if the step changed the service first, or if the condition needs more than arguments and plain
 //! variables.
@@ -30,6 +33,7 @@ pub(crate) fn clause(trace: &Trace, position: usize, service: ServiceId) -> Opti
     described(trace, position, service, true)
 }
 
+/// Implements both `reason` and `clause`. `is_clause` selects the wording of `clause`.
 fn described(
     trace: &Trace,
     position: usize,
@@ -57,6 +61,8 @@ fn described(
         .lines
         .iter()
         .filter(|it| it.0 == callee.code && !program.is_assertion(it.0, it.1));
+    // The last branch that the operation executed, as its instruction number and its condition. If `Refuse` directly follows the
+    // branch, the condition was true.
     let mut guard = None;
     for pc in executed.map(|it| usize::from(it.1)) {
         match &code[pc] {
@@ -78,6 +84,7 @@ fn described(
     None
 }
 
+/// Evaluates the condition that guards a `refuse`, for one rejected call.
 struct Guard<'a> {
     trace: &'a Trace,
     before: &'a Frame,
@@ -86,7 +93,7 @@ struct Guard<'a> {
 }
 
 impl Guard<'_> {
-    /// A comparison in `condition` that contributes to its having the value `was`.
+    /// Describes a comparison in `condition` that helps to explain why the condition had the value `was`.
     fn why(&self, condition: &Expr, was: bool) -> Option<String> {
         let (one, other) = match condition {
             Expr::Not(inner) => return self.why(inner, !was),
@@ -105,6 +112,7 @@ impl Guard<'_> {
             };
             return (is_outdated && !was).then(|| text.to_string());
         }
+        // If the operation assigns one operand to the other, the variable records what the service "has seen".
         let is_recorded = self.assigns(one, other) || self.assigns(other, one);
         let (mut one, mut other) = (self.operand(one)?, self.operand(other)?);
         if let Expr::Is(..) = condition {

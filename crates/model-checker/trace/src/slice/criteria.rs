@@ -1,4 +1,9 @@
-//! The slicing criteria: the steps and variables that a witness or a user property's condition refers to.
+//! Chooses the steps and variables from which the slice of a counterexample starts.
+//!
+//! The *slice* is the set of steps on which a violation depends. It starts from what the *witness* (the evidence for the violation)
+//! refers to, or from what the condition of a user's property reads. In a witness, a *claim* records that a client has the lock or
+//! believes so. A client's *standing* is whether it has the lock, and its *belief* is whether it thinks so. A *position* is the
+//! index of a step, and the *loop* is the final part of a liveness counterexample, which repeats forever.
 
 use std::collections::BTreeSet;
 
@@ -26,7 +31,8 @@ pub(crate) struct Criteria {
 }
 
 impl Criteria {
-    /// With the initial choices, the start and end of every fault, and what a partition drops.
+    /// Creates criteria whose context has the initial choices, the start and end of every fault, and the messages that a partition
+    /// drops.
     fn new(trace: &Trace, length: usize, witness: BTreeSet<usize>) -> Criteria {
         let ends_fault = |it: &Observation| {
             matches!(
@@ -50,6 +56,7 @@ impl Criteria {
         }
     }
 
+    /// Returns the criteria for a built-in property.
     pub(crate) fn of_witness(trace: &Trace, property: CheckId, witness: &Witness) -> Criteria {
         let (program, length) = (trace.program(), trace.length_until(property));
         let mut criteria = Criteria::new(trace, length, witness.steps());
@@ -109,6 +116,7 @@ impl Criteria {
         criteria
     }
 
+    /// Returns the criteria for a property that the user wrote. A *probe* is one thing that the property's condition reads.
     pub(crate) fn of_condition(trace: &Trace, evidence: &Evidence) -> Criteria {
         let program = trace.program();
         let mut positions = 0..trace.steps.len();
@@ -137,7 +145,7 @@ impl Criteria {
             match *probe {
                 Probe::Variable(owner, index) => read(Scope::State(owner), index),
                 Probe::Local(thread, index) => read(Scope::Thread(thread), index),
-                // Crashes are faults.
+                // A crash is a fault, so `Criteria::new` has already added it.
                 Probe::Up(_) => {}
                 Probe::Ghost(Ghost::Holds(client, lock)) => {
                     let changes = |step: &Step| {

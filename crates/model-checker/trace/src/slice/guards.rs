@@ -1,5 +1,9 @@
 //! Finds the assignments that can keep a step from happening, such as a write to a variable that a `wait until` tests.
 //! The slice would otherwise miss them: the step that depends on them never happens, so it is not in the trace.
+//!
+//! The *slice* is the set of steps on which a violation depends. A *guard* is a condition that must hold before a step can run. A
+//! step's *journal* lists its reads (loads) and writes (stores). A pair `(usize, Location)` is the index of a step and the variable
+//! that the step changes.
 
 use std::collections::BTreeSet;
 
@@ -61,7 +65,7 @@ impl Guards {
         guards
     }
 
-    /// Takes the changes that are read, and returns whether there are any.
+    /// Moves the changes that overlap `read` from `unread` to `stores`, and returns whether it moved any.
     fn keep(&mut self, unread: &mut Vec<(usize, Location)>, read: &[Location]) -> bool {
         let count = self.stores.len();
         let kept = unread.extract_if(.., |it| read.iter().any(|read| read.overlaps(&it.1)));
@@ -70,7 +74,7 @@ impl Guards {
     }
 }
 
-/// Whether the author has declared the variable, and it is no lease, timer or protected value.
+/// Whether the model's author has declared the variable, and the variable is not a lease, a timer or a protected value.
 pub(crate) fn is_plain(program: &Program, location: &Location) -> bool {
     let variable = changes::declaration(program, location);
     let mut ty = &variable.ty;

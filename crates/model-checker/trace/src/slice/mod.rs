@@ -1,7 +1,10 @@
 //! The dynamic backward slice of a counterexample: the steps on which its violation depends.
 //!
 //! `criteria` selects the steps to start from, and `dependences` relates each step to the others. `guards` adds
-//! the assignments that can keep a step from happening, and `races` those that come too late for a read.
+//! the assignments that can keep a step from happening, and `races` adds the assignments that come too late for a read.
+//!
+//! Steps are identified by their *position*, which is their index in the trace. A *store* is a write to a variable, given as the
+//! pair of the writing step's position and the variable's location.
 
 mod criteria;
 mod dependences;
@@ -31,7 +34,7 @@ pub(crate) struct Slice {
     pub steps: BTreeSet<usize>,
     /// The steps that the witness, which is the oracle's evidence for the violation, names.
     pub witness: BTreeSet<usize>,
-    /// The stores whose value another step of the slice reads.
+    /// The stores whose value another step of the slice reads, sorted by position.
     stores: Vec<(usize, Location)>,
     /// The stores that are read, starting with those nearest to the witness.
     pub origins: Vec<(usize, Location)>,
@@ -60,6 +63,7 @@ impl Slice {
         let read = criteria.variables.iter();
         let mut stores: Vec<_> = read.flat_map(|it| dependences.sources(it)).collect();
         let mut steps = BTreeSet::new();
+        // Follow the witness before the context, so that `origins` begins with the stores that are nearest to the violation.
         let first = criteria.witness.iter().rev().copied();
         let first = first.chain(stores.iter().map(|it| it.0)).collect();
         stores.extend(follow(&dependences, first, &mut steps));
@@ -77,7 +81,7 @@ impl Slice {
         stores.extend(races.iter().map(|it| (it.write, it.location.clone())));
         stores.order_by(|it| it.0);
 
-        // A wait can be too short or too long.
+        // A wait can be too short or too long, so the waits of these steps belong to the slice as well.
         let waits = steps.iter().filter_map(|it| dependences.waits.get(it));
         steps.extend(waits.copied().collect::<Vec<_>>());
         Slice {
@@ -90,8 +94,8 @@ impl Slice {
         }
     }
 
-    /// The steps that get a row. Of similar steps before the loop, such as heartbeats, these are the first and the
-    /// last. A timed trace counts the others in its episodes.
+    /// Returns the steps that get a row in the timeline. Of similar steps before the loop, such as heartbeats, only the first and
+    /// the last get a row. A trace with real durations is not thinned here, because its episodes count the repeated steps.
     pub(crate) fn shown(&self, trace: &Trace) -> BTreeSet<usize> {
         let mut shown = self.steps.clone();
         let can_fold = |it: &usize| {
