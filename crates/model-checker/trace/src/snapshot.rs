@@ -2,6 +2,9 @@
 //!
 //! Servers are numbered from 1 and tokens are concrete. Concepts common to all locks have their own
 //! fields; other variables appear under their model names.
+//!
+//! A *protected value* is data that the lock guards, and is recorded as the list of the clients that wrote it. A *timed* program has
+//! real durations, so its times are nanoseconds instead of ticks.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,6 @@
 //! Describes the messages that are in flight in a state, which means that they have been sent but have not yet arrived.
+//!
+//! A *link* is the connection between one caller and one server. A `Frame` is one state of the trace.
 
 use fencepost_language::program::{Link, Program, ServerId};
 use fencepost_semantics::interpreter::{DeliveryStage, Message, Value};
@@ -91,6 +93,7 @@ pub(crate) fn describe(trace: &Trace, before: &Frame, now: &Frame) -> Vec<Descri
         .iter()
         .map(|it| (it.link, it.contents(trace, before)))
         .collect();
+    // Each group has a key (caller, service, contents, whether it is new), one of its messages, and the servers concerned.
     let mut groups: Vec<(_, InFlight<'_>, Vec<ServerId>)> = Vec::new();
     for message in in_flight(program, now) {
         let (link, contents) = (message.link, message.contents(trace, now));

@@ -1,4 +1,7 @@
-//! Each state of a trace as display tables, with absolute times and changed cells marked.
+//! Turns each state of a trace into tables for display, with absolute times and with the changed cells marked.
+//!
+//! A pair `(u64, &Frame)` is a state together with its absolute time. Each table compares the state `now` with the state `before`. A
+//! client's *memory* is the protected data that the client last read or wrote.
 
 use fencepost_language::program::{ClientId, Machine, ServiceId, ThreadId};
 use serde::Serialize;
@@ -92,7 +95,7 @@ impl Trace {
         let is_up = |server: u8| now.1.node.state.is_up(Machine::Server(service, server));
         let rows = grouped((0..servers).map(|it| ((cells(now, it), is_up(it)), it)));
         let row = |((own, is_up), group): ((Vec<String>, bool), Vec<u8>)| {
-            // Merged servers may have differed before; compare with one that changed.
+            // Servers that share a row may have differed before, so compare with a server that has changed.
             let were = group.iter().map(|server| cells(before, *server));
             let were = were.into_iter().find(|were| *were != own);
             let mut name = capital(&variables::servers(self.program(), service, &group));
@@ -145,6 +148,7 @@ impl Trace {
 
     fn does(&self, tick: u64, now: &Frame, thread: ThreadId) -> String {
         let thread_status = variables::thread_status(self.program(), now, thread);
+        // The outer option says whether the thread is paused, and the inner option has the time left, if that is known.
         match variables::pause_left(self.program(), now, thread) {
             Some(Some(ticks)) => {
                 format!(

@@ -1,4 +1,7 @@
-//! Converts and formats instants and durations. They count ticks, or nanoseconds in a timed program.
+//! Converts and formats instants and durations.
+//!
+//! Most models count time in *ticks*, an abstract unit. A *timed* program has real durations, and its instants and lengths here are
+//! nanoseconds. The code of a timed program does not hold a duration directly, but an index into the program's table of durations.
 
 use fencepost_document::duration::format;
 use fencepost_document::wording::counted;
@@ -7,7 +10,7 @@ use fencepost_language::program::{Program, Ticks};
 
 use crate::{Frame, rounding};
 
-/// The length of a time in the program or in an observation.
+/// Converts a time in the program or in an observation to ticks, or to nanoseconds in a timed program.
 pub(crate) fn length(program: &Program, time: Ticks) -> u64 {
     program
         .timing

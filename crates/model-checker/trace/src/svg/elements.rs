@@ -1,4 +1,8 @@
 //! The kinds of lifelines, marks, arrows and bars that a diagram has.
+//!
+//! In a sequence diagram, a *lifeline* (or *lane*) is the vertical line of one client, thread or server. A *mark* is a symbol for a
+//! single event on a lifeline, and an *arrow* is a message. A *bar* shows the period during which a condition holds, such as a pause
+//! or a lease.
 
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::initial_state::VariableOwner;
@@ -68,7 +72,7 @@ impl Actor {
     }
 }
 
-/// What a mark shows. Of several at one place, the last in this order is drawn.
+/// What a mark shows. If several marks fall on the same place, only the symbol that is listed last here is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Symbol {
     Step,
@@ -81,6 +85,7 @@ pub(super) enum Symbol {
     Crash,
 }
 
+/// What becomes of the message that an arrow shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Fate {
     Arrives,
@@ -88,11 +93,12 @@ pub(super) enum Fate {
     InFlight,
 }
 
+/// What a bar shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Condition {
     Paused,
     Down,
-    /// The client acts as holder.
+    /// The client believes that it holds the lock.
     Holder(ClientId, LockId),
     /// The server records a lease of this client.
     Lease(ClientId, LockId),

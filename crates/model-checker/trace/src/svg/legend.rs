@@ -1,4 +1,6 @@
-//! A diagram's legend, limited to the symbols that occur.
+//! Lays out and draws a diagram's legend, which lists only the symbols that occur in the diagram. All lengths are in pixels.
+//!
+//! A *mark* is the symbol of a single event, an *arrow* is a message, and a *bar* is a period such as a pause or a lease.
 
 use std::collections::BTreeMap;
 
@@ -20,9 +22,10 @@ const GAP: f64 = 14.0;
 pub(super) enum Sign {
     Number,
     Mark(Symbol),
-    /// With whether it is a reply.
+    /// A message. The flag is true for a reply, and false for a request.
     Arrow(Fate, bool),
     Bar(Condition),
+    /// Grey text, for a step on which the violation does not depend.
     Unrelated,
 }
 
@@ -70,6 +73,7 @@ impl Legend {
         let arrows = figures.arrows.iter();
         let arrows = arrows.map(|it| Sign::Arrow(it.fate, it.is_reply));
         let spans = lanes.all.iter().flat_map(|it| &it.spans);
+        // Signs with the same meaning, such as the leases of different clients, share one entry.
         let mut first = BTreeMap::new();
         for sign in marks
             .chain(arrows)

@@ -1,7 +1,8 @@
 //! Renders a trace as an SVG sequence diagram, with time running down, and as a `strip`, with time running right.
 //!
-//! The lanes hold only marks, arrows and bars. Each row's text stands to their right, with the labels
-//! of its bars, so no label can overlap another, and the width does not depend on the length of the trace.
+//! A *lane* is the vertical line of one client, thread or server. The lanes hold only marks (single events), arrows (messages) and
+//! bars (periods, such as a lease). Each row's text stands to their right, with the labels of its bars, so no label can overlap
+//! another, and the width does not depend on the length of the trace.
 //!
 //! `figures` and `spans` decide what is drawn, with the help of `tokens`. `lanes` and `rows`
 //! give it its x and y, and `scene` paints it.
@@ -43,9 +44,8 @@ pub struct Drawing<'a> {
 }
 
 impl<'a> Drawing<'a> {
-    /// If the trace is a counterexample to `violated`, the steps on which that does not depend are grey. A violation
-    /// is red, unless its property is among the `notes`. Times are exact, unless the trace is
-    /// [`rounded`].
+    /// If the trace is a counterexample to `violated`, the steps on which the violation does not depend are grey. A violation is
+    /// red, unless its property is among the `notes`. Times are exact, unless the trace is [`rounded`].
     #[must_use]
     pub fn new(
         trace: &'a Trace,
@@ -106,6 +106,7 @@ pub struct Diagram {
     pub width: f64,
     /// Height in pixels.
     pub height: f64,
+    /// The top and bottom y of each step's row, by the step's position.
     rows: Vec<(f64, f64)>,
 }
 
@@ -116,8 +117,8 @@ impl Diagram {
         Drawing::new(&rounded(trace), violated, &[]).diagram(id, WIDTH)
     }
 
-    /// The y range of the rows of these steps; `None` if there are no steps. Folded steps share a
-    /// row, and a step without one has an empty range.
+    /// The y range of the rows of these steps, or `None` if there are no steps. Folded steps share a row, and a step without a row
+    /// has an empty range.
     #[must_use]
     pub fn y_range(&self, steps: Range<usize>) -> Option<(f64, f64)> {
         let rows = self.rows.get(steps)?.iter().copied();

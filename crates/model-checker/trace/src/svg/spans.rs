@@ -1,4 +1,8 @@
-//! The bars of a diagram and their labels: pauses, downtime, beliefs, leases and timers.
+//! Computes the bars of a sequence diagram and their labels: pauses, downtime, beliefs, leases and timers.
+//!
+//! A *span* is the period that one bar shows, on the *lifeline* (the vertical line) of a client, thread or server. A *belief* is a
+//! period in which a client thinks that it holds the lock. A *promise* is a lease that is still valid although its server no longer
+//! records it. A *position* is the index of a step, and a `LeaseKey` is the tuple `(lock, server, client)`.
 
 use std::ops::Range;
 
@@ -50,7 +54,7 @@ struct Spans<'a> {
 }
 
 impl Spans<'_> {
-    /// The longest ranges of steps after which a condition holds.
+    /// Returns the maximal ranges of consecutive steps after which the condition holds.
     fn runs(&self, holds: impl Fn(usize, &Frame) -> bool) -> Vec<Range<usize>> {
         let states = self.rows.trace.steps.iter().enumerate();
         let states: Vec<_> = states.map(|(at, it)| (at, holds(at, &it.after))).collect();
@@ -143,7 +147,8 @@ impl Spans<'_> {
         }
     }
 
-    /// The length that the last grant or renewal in these steps promises, unless it has no end, or its row says it all.
+    /// Labels a lease with the length that its last grant or renewal in these steps promises. Returns the step, the name and the
+    /// text, or `None` if the lease does not end, or if its row already gives this information.
     fn lease_label(&self, steps: Range<usize>, of: LeaseKey) -> Option<(usize, String, String)> {
         let (trace, program) = (self.rows.trace, self.rows.trace.program());
         let (position, lease) = steps.rev().find_map(|position| {

@@ -1,4 +1,7 @@
-//! The token under which each read and write of a protected value is made.
+//! Finds the fencing token under which each read and write of a protected value is made, so that a diagram can show it.
+//!
+//! A *protected value* is data that the lock guards. It is recorded as the list of its writers, so a write has lost an update if the
+//! new list does not begin with the old list. A *position* is the index of a step in the trace.
 
 use std::collections::HashMap;
 
@@ -32,7 +35,7 @@ impl Access {
     }
 }
 
-/// For each call, its access, if it has one.
+/// Returns one entry for each call: its read or write, or `None` if the call does neither.
 pub(super) fn accesses(trace: &Trace, calls: &[Tracked]) -> Vec<Option<Access>> {
     let mut last_writes = HashMap::new();
     let access = |tracked: &Tracked| {
@@ -52,7 +55,8 @@ pub(super) fn accesses(trace: &Trace, calls: &[Tracked]) -> Vec<Option<Access>> 
     calls.iter().map(access).collect()
 }
 
-/// Whether a call writes, whether that or its read is accepted, and the value concerned.
+/// Returns `(is_write, is_accepted, data)` for a call that reads or writes a protected value. If the call makes several accesses, an
+/// accepted access is preferred, and then a write.
 fn accessed(
     trace: &Trace,
     Tracked { call, position, .. }: &Tracked,
@@ -79,7 +83,7 @@ fn accessed(
         .max_by_key(|&(is_write, is_accepted, _)| (is_accepted, is_write))
 }
 
-/// The client's token that a request carries, or else the one that the client had when it sent the request.
+/// Returns the client's token that the request carries, or else the token that the client had when it sent the request.
 fn token(trace: &Trace, Tracked { call, position, .. }: &Tracked) -> Option<u16> {
     let (client, sent) = (
         trace.client_of(call.thread),

@@ -1,5 +1,7 @@
-//! The lease table below a timeline, with a statement on whether any two leases of a server
-//! overlap.
+//! Renders the table of leases below a timeline, with a sentence that says whether any two leases of one server overlap.
+//!
+//! A lease is one server's promise to one client. A *shared* lock may have several holders at the same time, so some overlap is
+//! allowed for it. This module is not related to the command `audit`.
 
 use fencepost_output::wrap::fill;
 

@@ -1,4 +1,6 @@
-//! Timeline cells: styled paragraphs, wrapped by display width.
+//! Defines the cells of a timeline. A cell is a list of styled paragraphs, which are wrapped by their display width.
+//!
+//! `NBSP` is the non-breaking space. It joins the words of a *phrase*, which stays on one line if it fits.
 
 use anstyle::{AnsiColor, Style as Ansi};
 use textwrap::{Options, WordSplitter};
@@ -100,6 +102,7 @@ impl Cell {
             .unwrap_or(0)
     }
 
+    /// Wraps the paragraphs to `width` columns. A word is split at its hyphens only if some word is too wide for a line.
     pub(crate) fn lines(&self, width: usize) -> Vec<(String, TextStyle)> {
         let wrap = |(text, style): &(String, TextStyle)| {
             let style = *style;

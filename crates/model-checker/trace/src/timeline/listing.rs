@@ -1,4 +1,7 @@
-//! Lists every step with its source lines, calls and changed variables.
+//! Lists every step with its source lines, calls and changed variables. `--verbose` prints this listing below the timeline.
+//!
+//! An *episode* is a single step, or a range of repeated steps that is summarised without details. A model can consist of several
+//! source texts, and an *origin* is the name by which a text is cited.
 
 use std::collections::BTreeSet;
 
@@ -60,7 +63,7 @@ pub(super) fn draw(trace: &Trace, view: &View<'_>, width: usize) -> String {
     text
 }
 
-/// The origin of the text whose lines are cited by number alone: the one that has all code, or else the model file.
+/// Returns the origin whose lines are cited by number alone: the text that contains all the code, or else the model file.
 fn main_origin<'a>(trace: &Trace, view: &View<'a>) -> &'a str {
     let mut origins = code_sources(trace, view).map(Source::origin);
     let first = origins.next();

@@ -1,5 +1,9 @@
 //! Renders a trace as a text table: time runs down, with a column per client and service. The SVG
 //! and Mermaid renderers reuse its rows.
+//!
+//! `selection` chooses the steps to show. A step that is left out, or summarised with others, is *folded*. `rows` arranges the rows
+//! of a model in ticks, and `timed` those of a model with real durations. If the model has a storage (`--storage`), `outline` gives
+//! a shorter timeline that does not mention the model's code. A *mark* is the arrow that points to a violation.
 
 pub mod audit;
 pub(super) mod cell;
@@ -166,6 +170,7 @@ impl View<'_> {
         text
     }
 
+    /// Maps the position of each row's step to its line number in the model file.
     fn source_lines(&self, trace: &Trace, lines: &[Line]) -> BTreeMap<usize, usize> {
         let of_row = |line: &Line| {
             let Line::Row(row) = line else { return None };
@@ -192,7 +197,7 @@ pub(crate) fn lines(trace: &Trace, marked: CheckSet) -> Vec<Line> {
     selected_lines(&Selection::all(trace, marked))
 }
 
-/// The lines of all steps with all violations, and the steps on which that of `property` depends.
+/// Returns the lines of all steps with all violations marked, and the steps on which the violation of `property` depends.
 pub(crate) fn lines_and_slice(
     trace: &Trace,
     property: CheckId,
@@ -214,6 +219,7 @@ fn selected_lines(selection: &Selection<'_>) -> Vec<Line> {
     lines
 }
 
+/// Returns the closing remark of a trace that ends in a loop which repeats forever.
 fn loop_end(trace: &Trace) -> Option<Line> {
     let every = match trace.last_tick() - trace.steps[trace.loop_from?].tick {
         0 => String::new(),

@@ -1,4 +1,7 @@
-//! The time axis of a strip. It is linear, but stretched where events would be too close to show their order.
+//! Computes the time axis of a *strip*, the diagram in which time runs from left to right.
+//!
+//! The axis is linear, but is stretched where events would be too close to show their order. A stretched range is a *break*. A
+//! *mark* is the symbol of a single event, a *bar* is a period, and a *stop* is an instant at which something is drawn.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +11,7 @@ use super::story::Instant;
 pub(super) const MARK: f64 = 18.0;
 /// The least length of a bar, and of the overlap of two bars.
 const BAR: f64 = 8.0;
-/// The share of the axis that stretching may take. If that is not enough, the last events get it.
+/// The share of the axis that stretching may take. If that is not enough for all events, only the last events are spread out.
 const MAX_STRETCHED: f64 = 0.7;
 
 /// What is drawn at an instant.
@@ -30,6 +33,7 @@ impl Scale {
     pub(super) fn new(stops: &BTreeMap<Instant, Stop>, (left, right): (f64, f64)) -> Scale {
         let (mut stops, width) = (Vec::from_iter(stops.clone()), right - left);
         let extent = |stops: &[_], rate| offsets(stops, rate).last().copied().unwrap_or(0.0);
+        // The first `crowded` stops get no minimum distance, so that the later stops fit into the share for stretching.
         let crowded = Vec::from_iter(0..stops.len())
             .partition_point(|it| extent(&stops[*it..], 0.0) > MAX_STRETCHED * width);
         for stop in &mut stops[..crowded] {
@@ -71,6 +75,7 @@ impl Scale {
 /// The distance of each stop from the first, at this many pixels per unit of time.
 fn offsets(stops: &[(Instant, Stop)], rate: f64) -> Vec<f64> {
     let (mut x, mut time) = (0.0, stops.first().map_or(0, |it| it.0.time));
+    // The x of the last mark, of the last start of a bar, and of the last start or end of a bar.
     let [mut mark, mut start, mut edge] = [f64::NEG_INFINITY; 3];
     let place = |&(at, stop): &(Instant, Stop)| {
         let is_edge = stop.starts_bar || stop.ends_bar;
