@@ -1,4 +1,8 @@
-//! The timer variables that decide a trace, and the periods in which they run.
+//! Finds the timer variables that matter for a violation, and the periods in which they run, for diagrams and timelines.
+//!
+//! A timer *decides* if a relevant step reads it, or if it *outlasts* the lock: it is still running when its client loses the lock
+//! but continues to believe that it holds the lock. The *slice* is the set of steps on which the violation depends. A *position* is
+//! the index of a step, and a step's *journal* lists the variables that the step reads and writes.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -13,7 +17,7 @@ use crate::{Frame, Trace, changes, time, variables};
 /// How many periods are kept for a timer that ends again and again. The last periods are kept.
 const MAX_PERIODS: usize = 2;
 
-/// The time from the start of a timer to its end. To restart a running timer continues its period.
+/// The time from the start of a timer to its end. Restarting a running timer continues its period.
 pub(crate) struct Period {
     pub timer: Location,
     /// The steps after which the timer is running.
@@ -47,7 +51,7 @@ impl Period {
         }
     }
 
-    /// Follows a step that has these journal entries.
+    /// Updates the period for the step at `position`, which has these journal entries.
     fn advance(&mut self, trace: &Trace, position: usize, journal: &[Entry]) {
         let (program, step) = (trace.program(), &trace.steps[position]);
         if left(program, &step.after, &self.timer).is_none() {
@@ -71,8 +75,8 @@ impl Period {
     }
 }
 
-/// The periods of the timers that decide: those that a step of the `slice` reads, and those that outlast their
-/// client's lock. Without a slice, the steps that count are those in which a client gains, loses or checks a lock.
+/// Returns the periods of the timers that a step of the `slice` reads, or that outlast their client's lock. Without a slice, the
+/// relevant steps are the steps in which a client gains, loses or checks a lock.
 pub(crate) fn deciding(trace: &Trace, slice: Option<&BTreeSet<usize>>) -> Vec<Period> {
     let program = trace.program();
     let mut periods: Vec<Period> = Vec::new();
@@ -131,14 +135,15 @@ pub(crate) struct Restart {
     pub is_last: bool,
 }
 
-/// The restarts of the timers that outlast their client's lock. No step reads the timer of a `hold while`, so a
-/// slice lacks them.
+/// Returns the restarts of the timers that outlast their client's lock. No step reads the timer of a `hold while`, so a slice does
+/// not contain these restarts.
 pub(crate) fn outlasting_restarts(trace: &Trace) -> Vec<Restart> {
-    // The reports of a storage name no variable of the lock's model.
+    // The reports of a storage do not name any variable of the lock's model.
     if trace.program().storage.is_some() {
         return Vec::new();
     }
     let mut restarts = Vec::new();
+    // With an empty slice, only the timers that outlast the lock are returned.
     for period in deciding(trace, Some(&BTreeSet::new())) {
         restarts.extend(period.restarts.iter().map(|&(position, length)| Restart {
             position,

@@ -1,4 +1,7 @@
 //! The contents of one timeline row, independent of the output format.
+//!
+//! A row shows one step, or a span of time that is *folded* into a single row. It has a column (a *lane*) for each client, and a
+//! cell for each service. A *position* is the index of a step in the trace.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +33,7 @@ pub(crate) struct Row {
     pub service: Option<ServiceId>,
     /// At most one text per client.
     pub actions: Vec<(ClientId, String, TextStyle)>,
-    /// For each of those texts that begins with the name of a thread.
+    /// The thread's name at the start of a client's text, for each text that begins with such a name.
     pub threads: BTreeMap<ClientId, ThreadPrefix>,
     /// Who holds the locks throughout an idle row.
     pub holders: Vec<String>,

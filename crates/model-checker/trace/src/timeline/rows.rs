@@ -1,4 +1,8 @@
 //! Arranges the rows of a trace's steps: folds idle time, merges identical deliveries, and marks the cycle.
+//!
+//! A *tick* is the model's unit of time. A *poll* is a request for the lock that is denied. A tick is idle if it has only polls or
+//! no rows at all, and to *fold* a run of idle ticks is to show it as one row. A *delivery* is the arrival or loss of a message. The
+//! *cycle* is the final part of a liveness counterexample, which repeats forever.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -47,7 +51,7 @@ pub(super) fn tick_rows(selection: &Selection<'_>) -> Vec<Line> {
     lines
 }
 
-/// Takes a run of waiting and denied requests, and makes one row of it.
+/// Empties `idle`, a run of waiting and denied requests, and returns one row that stands for the whole run.
 fn fold(trace: &Trace, idle: &mut Vec<&Row>) -> Option<Line> {
     let (program, idle) = (trace.program(), std::mem::take(idle));
     let (position, last) = (idle.first()?.position, idle.last()?);
@@ -61,6 +65,7 @@ fn fold(trace: &Trace, idle: &mut Vec<&Row>) -> Option<Line> {
                 .or_default() += 1;
         }
     }
+    // A poll takes place in its tick, so that tick counts too. The row of a delay already has the time at which the delay ends.
     let length = last.tick + u64::from(last.is_poll) - start;
     row.folded = (length > 1 || polls.is_empty()).then_some(length);
     row.is_step = row.folded.is_none();

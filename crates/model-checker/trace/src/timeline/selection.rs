@@ -1,4 +1,8 @@
 //! Decides which steps get a row, completes those rows, and summarises the others.
+//!
+//! A long counterexample shows only its *slice*, the steps on which the violation depends. The other steps are *folded*: one
+//! sentence below the table counts them. A *mark* is the arrow that points to a violation, and a *poll* is a denied request for the
+//! lock. A *restart* extends a timer that is still running when its client loses the lock. A *position* is the index of a step.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -67,10 +71,10 @@ impl<'a> Selection<'a> {
         }
     }
 
-    /// Shows the variables on which the violation depends and, if it `folds`, only those steps.
+    /// Shows the variables on which the violation depends. If `folds` is true, a long trace shows only the steps of the slice.
     pub(super) fn of_violation(trace: &'a Trace, property: CheckId, folds: bool) -> Selection<'a> {
         let slice = Slice::of(trace, property);
-        // The steps after a violation cannot be judged by it.
+        // The slice says nothing about the steps after the violation, so they are all shown.
         let later = trace.length_until(property)..trace.steps.len();
         let mut rows = (0..trace.steps.len())
             .map(|it| Narration::of(trace, it).row)
@@ -181,7 +185,7 @@ impl<'a> Selection<'a> {
     }
 }
 
-/// Shows the `wait` at which a step ends, and those with which the threads that it starts begin.
+/// Shows the `wait` at which a step ends, and the first `wait` of each thread that the step starts.
 fn add_waits(trace: &Trace, row: &mut Row) {
     let (program, step) = (trace.program(), &trace.steps[row.position]);
     let started = step.seen.iter().filter_map(|seen| match *seen {
@@ -206,9 +210,10 @@ fn add_waits(trace: &Trace, row: &mut Row) {
     }
 }
 
+/// Adds the arrow that names the violated property to a row.
 pub(super) fn mark(trace: &Trace, row: &mut Row, property: CheckId) {
     let info = PropertyInfo::of(trace.program(), property);
-    // A built-in property is named after its violation, and any other after what should be true.
+    // A built-in property is named after its violation, and any other property is named after what should be true.
     let text = match info.id.built_in() {
         Some(_) => non_breaking(&info.name().replace('-', " ")),
         None if info.is_goal() => format!("reaches {}", info.name()),

@@ -1,4 +1,7 @@
-//! The rows of a timed trace: one per visible episode, and one per long wait.
+//! Arranges the rows of a *timed* trace, which has real durations instead of ticks.
+//!
+//! Each visible episode gets a row, and so does each long wait. An *episode* is a single step, or a range of repeated steps (such as
+//! heartbeats) that are counted instead of listed. A *position* is the index of a step.
 
 use std::ops::Range;
 
@@ -57,7 +60,8 @@ pub(super) fn rows(selection: &Selection<'_>, timing: &Timing) -> Vec<Line> {
     lines
 }
 
-/// Splits an episode around the start of a run of losses and the last restart of a timer, and into single steps where too few are shown to count them.
+/// Splits an episode so that the start of a run of lost requests and the last restart of a timer each stand alone. A part is split
+/// into single steps if too few of its steps are shown to be worth counting.
 fn parts(selection: &Selection<'_>, episode: Range<usize>) -> Vec<Range<usize>> {
     let positions: Vec<_> = episode.collect();
     let is_ordinary = |position: &usize| {
@@ -76,6 +80,7 @@ fn parts(selection: &Selection<'_>, episode: Range<usize>) -> Vec<Range<usize>> 
     parts
 }
 
+/// Returns the row of an episode of several steps, which gives each kind of step with its count.
 fn repetition(selection: &Selection<'_>, episode: Range<usize>) -> Row {
     let trace = selection.trace;
     let start = trace.time_before(episode.start);

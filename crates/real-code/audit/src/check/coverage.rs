@@ -1,4 +1,9 @@
-//! `hold-after-expiry` and `unlocked-write`: what a client does after all its leases have ended.
+//! Checks `hold-after-expiry` and `unlocked-write`: whether a client uses the lock or writes after all its leases have ended.
+//!
+//! A *hold* is the event with which a client begins to use the lock. A *cover* is the period during which one acquisition or renewal
+//! may have given the client a lease. A call's result can be *unknown*, so covers are computed twice: as recorded, and as long as
+//! they could possibly be. An event after the recorded cover is a *possible* violation. It is certain only if it is also after the
+//! longest cover, allowing for the *skew* between the clocks of two hosts.
 
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
@@ -16,7 +21,7 @@ use crate::time::show;
 #[derive(Clone, Copy)]
 struct Cover {
     call: Id,
-    /// The lease has ended by then.
+    /// The time by which the lease has ended.
     until: Point,
     /// The release that ended it.
     release: Option<Id>,
@@ -26,8 +31,9 @@ struct Cover {
 struct Covers(PrefixMax<Point, Point, Cover>);
 
 impl Covers {
-    /// With `trusts_unknown`, an unknown release takes effect at once, and an unknown acquisition or renewal never.
-    /// Otherwise it is the other way round, and a lease lasts as long as rounded times allow.
+    /// Computes the covers of one client. With `trusts_unknown`, a release with an unknown result takes effect immediately, and an
+    /// acquisition or renewal with an unknown result never does. Otherwise it is the other way round, and a lease lasts as long as
+    /// rounded times allow.
     fn of(
         timeline: &Timeline<'_>,
         events: &[Id],
@@ -85,6 +91,7 @@ impl Covers {
         Covers(PrefixMax::new(keyed))
     }
 
+    /// Returns the cover that ends last, among the calls that have started by `time`.
     fn at(&self, time: Point) -> Option<Cover> {
         self.0.up_to(time).map(|it| it.1)
     }

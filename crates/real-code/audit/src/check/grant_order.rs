@@ -1,4 +1,11 @@
-//! `token-order` and `regrant-while-holding`.
+//! Checks two properties about the order in which a lock is granted.
+//!
+//! `token-order` requires that every grant has a higher fencing token than the earlier grants. `regrant-while-holding` is violated
+//! if a client renews a lock that has meanwhile been granted to another client.
+//!
+//! A *grant* is one acquisition together with its renewals, each of which is a *lease*. The grant took effect between its times
+//! `earliest` and `latest`. If the log has sequence numbers (`seq`), they give the exact order. Otherwise times are compared,
+//! allowing for the *skew* between the clocks of different hosts.
 
 use super::clocks::Timeline;
 use super::collector::{Collector, Evidence};
@@ -9,7 +16,7 @@ use crate::history::Id;
 use crate::property::Property;
 use crate::report::Verdict;
 
-/// A grant with its token, and the event that states it.
+/// A grant (`.0`), its token (`.1`), and the event that states the token (`.2`).
 type Issued<'a> = (&'a Grant, u64, Id);
 
 /// Checks `token-order`, and returns whether the tokens give the order of all grants.
@@ -28,6 +35,7 @@ pub(super) fn tokens(lock: &Lock, found: &mut Collector<'_>) -> bool {
         found.add(Property::TokenOrder, verdict, new.2, evidence);
     };
 
+    // Two grants with the same token are a violation, whatever their order.
     issued.sort_by_key(|it| (it.1, it.0.seq, it.0.latest, it.2));
     for &[old, new] in issued
         .array_windows()
@@ -76,10 +84,12 @@ fn token_evidence(timeline: &Timeline<'_>, old: Issued<'_>, new: Issued<'_>) -> 
 /// Finds the first renewal of each grant that follows the whole acquisition of a later grant.
 pub(super) fn regrants(lock: &Lock, found: &mut Collector<'_>) {
     let (timeline, property) = (found.timeline, Property::RegrantWhileHolding);
+    // Every grant has a first lease, so there is a renewal only if there are more leases than grants.
     if lock.leases.len() <= lock.grants.len() {
         return;
     }
     found.ask(property);
+    // A tenure is the leases of one grant: the acquisition, and then its renewals.
     let tenures: Vec<_> = lock.leases.chunk_by(|a, b| a.grant == b.grant).collect();
     let clock = |it: &&[Lease]| timeline.clock(it[0].event);
     let mut is_reported = vec![false; lock.grants.len()];

@@ -1,6 +1,11 @@
-//! The checker. Every rule sorts its subjects and keeps a running maximum, so an audit takes O(n log n).
+//! Checks a recorded history against all properties of `audit`, one lock at a time.
 //!
-//! The subjects come as one sorted run for each client. The large sorts are stable ones, which merge such runs.
+//! A *history* is the list of events that were read from the logs, and an `Id` is the index of an event. A *grant* is a client's
+//! acquisition of the lock with its renewals. A *belief* is a period in which a client acts as the holder. Each submodule has one
+//! rule or a helper for the rules, and the rules add their findings to a `Collector`.
+//!
+//! Every rule sorts the items that it examines and keeps a running maximum, so an audit takes O(n log n). The items come as one
+//! sorted run for each client. The large sorts are stable sorts, which merge such runs.
 
 mod clocks;
 mod collector;
@@ -118,7 +123,7 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
     })
 }
 
-/// All events with their locks and clients, sorted by those and by time.
+/// Returns `(lock, client, event)` for every event, sorted by lock, then by client, and then by time.
 fn by_lock(timeline: &Timeline<'_>) -> Vec<(Option<Name>, Name, Id)> {
     let records = &timeline.history.records;
     let mut keys: Vec<_> = (0..)

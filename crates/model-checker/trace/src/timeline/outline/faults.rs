@@ -1,4 +1,7 @@
-//! The rows of pauses, crashes, partitions, wrong clocks, declared faults and lost messages.
+//! Adds the rows of an outline for pauses, crashes, partitions, wrong clocks, declared faults and lost messages.
+//!
+//! An *outline* is the short timeline of a model with a storage. It is built from *notes*, each of which is one text in the column
+//! of a client or service. A *position* is the index of a step. A *stretch* is a range of steps between two of a client's own rows.
 
 use fencepost_language::program::PauseTarget;
 use fencepost_semantics::interpreter::{Event, Observation};
@@ -88,7 +91,7 @@ impl Outline<'_> {
         }
     }
 
-    /// One row for each run of like losses, at the first of them.
+    /// Adds one row for each run of similar lost messages, at the first loss of the run.
     pub(super) fn add_lost_messages(&mut self) {
         let (trace, program) = (self.trace, self.program);
         let is_lost = |request: &&Tracked| {
@@ -127,6 +130,7 @@ impl Outline<'_> {
                 (count, false) => format!("{count} {noun}s{to} lost until {until}"),
                 (count, true) => format!("{count} {noun}s{to} unanswered until {until}"),
             };
+            // The highest index puts this note after the other notes of the step.
             let at = Moment {
                 position: first.position,
                 index: usize::MAX,

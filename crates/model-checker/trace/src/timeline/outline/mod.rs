@@ -1,5 +1,8 @@
-//! The timeline of a model with a storage, in terms that its user knows: the `lock`, the `storage`, the `faults` and
-//! long `waits`. Threads, labels and variables have no rows.
+//! Builds the *outline*: the timeline of a model with a storage, in terms that its user knows. Its rows are about the `lock`, the
+//! `storage`, the `faults` and long `waits`. Threads, labels and variables do not get rows.
+//!
+//! Each of those modules adds *notes*. A note is one text in the column of a client or service, and the notes of one step form a
+//! row. A *position* is the index of a step in the trace, and a *mark* is the arrow that points to the violation.
 
 mod faults;
 mod lock;
@@ -69,7 +72,8 @@ struct Outline<'a> {
     notes: Vec<Note>,
 }
 
-/// `None` without a storage, and for a user's property, which is about the model's variables.
+/// Returns the lines of the outline. Returns `None` if the model does not have a storage, or if the user wrote the property, because
+/// such a property is about the model's variables.
 pub(super) fn lines(trace: &Trace, property: CheckId) -> Option<Vec<Line>> {
     let program = trace.program();
     let mut outline = Outline {
@@ -90,7 +94,7 @@ pub(super) fn lines(trace: &Trace, property: CheckId) -> Option<Vec<Line>> {
     outline.add_renewals();
     outline.add_failed_attempts();
     outline.add_lost_messages();
-    // These get a row of their own only if something happens before their consequence.
+    // A grant or a send gets its own row only if something happens between it and its consequence.
     outline.add_grants();
     outline.add_sends();
     let mut rows = outline.rows();
@@ -195,6 +199,7 @@ impl Outline<'_> {
         for (index, position, noun) in sends {
             self.notes[index].text = format!("its {noun} arrives");
             let (column, text) = (self.notes[index].column, format!("sends its {noun}"));
+            // The highest index puts this note after the other notes of the step.
             let at = Moment {
                 position,
                 index: usize::MAX,

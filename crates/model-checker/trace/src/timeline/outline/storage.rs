@@ -1,4 +1,8 @@
-//! The rows of reads, writes and calls.
+//! Adds the rows of an outline for reads, writes and calls to the storage.
+//!
+//! An *outline* is the short timeline of a model with a storage. It is built from *notes*, each of which is one text in the column
+//! of a client or service. A *job* is one unit of a client's work. An *observation* is something that the interpreter reports about
+//! a step, and a *position* is the index of a step.
 
 use fencepost_document::collections::OrderBy;
 use fencepost_language::program::operands::Operand;
@@ -21,7 +25,8 @@ impl Outline<'_> {
     pub(super) fn add_accesses(&mut self) {
         let mut since = Moment::start(0);
         for request in self.executed() {
-            // The observations of an operation precede that of its call.
+            // An operation's observations come before the observation of its call, so they begin after the previous call of the
+            // step.
             let at = Moment::of(&request);
             let first = if since.position == at.position {
                 since.index
@@ -46,7 +51,7 @@ impl Outline<'_> {
         }
     }
 
-    /// Leaves one row of the jobs that a client finishes while nothing else happens.
+    /// Replaces the rows of several jobs, which one client finishes while nothing else happens, with a single row.
     pub(super) fn fold_jobs(&mut self) {
         self.notes.order_by(|note| note.at);
         let (end, mut folded) = (
@@ -74,6 +79,7 @@ impl Outline<'_> {
                     .filter(|(_, noun)| ["write", "call"].contains(noun))
                     .map(|(_, noun)| (*position, noun))
             });
+            // The pattern matches a run with at least three writes or calls.
             if let changes @ [_, _, .., (last, noun)] = &Vec::from_iter(changes)[..] {
                 let positions = Vec::from_iter(changes.iter().map(|(position, _)| *position));
                 let text = format!("last of {} {noun}s", self.trace.occurrences(&positions));
@@ -93,7 +99,7 @@ impl Outline<'_> {
         }
     }
 
-    /// `None` unless the request goes to the storage or concerns protected data. Its observations begin at `first`.
+    /// Describes a request that goes to the storage or concerns protected data. The request's observations begin at index `first`.
     fn access(&self, request: &Tracked, first: usize) -> Option<Access> {
         let (trace, position, call) = (self.trace, request.position, &request.call);
         let own = trace.steps[position]

@@ -1,4 +1,7 @@
-//! The rows of long waits, each with its reason.
+//! Adds the rows of an outline for long waits, each with the reason why the client waits.
+//!
+//! An *outline* is the short timeline of a model with a storage. A *delay* is a step in which time passes, and a *position* is the
+//! index of a step. The *loop* is the final part of a liveness counterexample, which repeats forever.
 
 use std::collections::BTreeMap;
 
@@ -35,7 +38,8 @@ impl Reason {
 }
 
 impl Outline<'_> {
-    /// Numbers the parts into which the start of the loop and a client's own rows divide its steps.
+    /// Returns the number of the *stretch* that contains the step. A new stretch begins after each of the client's own rows, and at
+    /// the start of the loop. Waits and losses are merged only within a stretch.
     pub(super) fn stretch(&self, client: ClientId, position: usize) -> usize {
         let own = self
             .notes
@@ -107,6 +111,7 @@ impl Outline<'_> {
         let is_access = |request: &&Tracked| request.call.service == self.store;
         let next_hold = self.next_hold(client, position);
         let previous = earlier.iter().filter(is_own).rfind(is_access);
+        // The client is in the middle of its work if it is between two requests to the storage, with no new `hold` between them.
         if let Some((previous, next)) = previous.zip(later.iter().filter(is_own).find(is_access))
             && self
                 .next_hold(client, previous.position + 1)
@@ -129,6 +134,7 @@ impl Outline<'_> {
         }
         let is_in_loop = trace.loop_from.is_some_and(|from| from <= position);
         let end = next_hold.or(is_in_loop.then_some(trace.steps.len()))?;
+        // A client rests while one of its threads waits for an arbitrary time. It is then not waiting for the lock.
         let rests = |at: usize| {
             known.threads.clone().any(|thread| {
                 variables::line(program, trace.before(at), thread) == Some(&Instruction::WaitAny)
