@@ -1,4 +1,5 @@
-//! The expectations file: the findings with which a test passes.
+//! Reads the *expectations file* of `fencepost test --expect`. It lists the violations that the user already knows about, so that the
+//! test fails only if the findings change. A *defect* is a known kind of bug, which has a name.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -30,7 +31,7 @@ pub(crate) enum Expected {
     ViolatedBy(BTreeSet<String>),
 }
 
-/// Each expectation has the line that states it.
+/// The contents of an expectations file. The `usize` beside each expectation is the number of the line that states it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Expectations {
     pub(crate) properties: BTreeMap<Property, (Expected, usize)>,
@@ -71,7 +72,7 @@ pub(crate) fn parse(path: &str, text: &str, properties: &[Property]) -> Result<E
     result.map_err(|errors| Vec::from_iter(errors.into_iter().map(with_defect_hint)).into())
 }
 
-/// Whether a document is an expectations file. Any key may be a check of an application, so its values must show that.
+/// Whether a document is an expectations file. Any key may be the name of an application's check, so only the values can show this.
 pub fn is_expectations(root: &Node) -> bool {
     let is_valid = |entry: &Entry| {
         let value = Field {
@@ -139,7 +140,7 @@ fn expected(value: &Field<'_>) -> Result<Expected, SpecError> {
     }
 }
 
-/// Parses a string of `Name`s, joined by `+`. The error suggests a spelling for the first unknown one.
+/// Parses a string of `Name`s, joined by `+`. The error suggests a spelling for the first unknown name.
 fn parse_item<Name: ValueEnum, T>(
     item: &Node,
     parse: impl Fn(&str) -> Result<T, String>,

@@ -1,4 +1,8 @@
 //! One fault that a schedule injects, such as a pause or a lost reply, and its notation in the text of a schedule.
+//!
+//! A *schedule* says which work and which faults one run has. A *worker* is a process under test. The notation is
+//! `WORKER:REQUEST:KIND`: for example, `A:3:pause` pauses worker A before it sends its third request. The *store* is the server with
+//! the data that the lock protects. A *copy* is one running instance of the application under test.
 
 use std::fmt;
 use std::num::NonZeroUsize;
@@ -7,13 +11,17 @@ use std::str::FromStr;
 use crate::fault_kind::Kind;
 use crate::names::{WORKER_NAMES, name_of, named, worker_name};
 
-/// What another worker does, which can end a fault early.
+/// An action of another worker that can end a fault early, as in `A:3:pause-until-write`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Trigger {
+    /// Another worker prints `hold`, which means that it believes that it has acquired the lock.
     Hold,
+    /// Another worker reads the protected data.
     Read,
+    /// Another worker changes the protected data.
     Write,
-    /// Ends it a millisecond later, so after the release.
+    /// Another worker prints `drop`, as it does before it releases the lock. The fault ends a millisecond later, and so after the
+    /// release.
     Drop,
     /// The store has executed this many requests of other workers since the fault began.
     Store(u32),
@@ -58,7 +66,7 @@ impl fmt::Display for Trigger {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Fault {
     pub(crate) worker: usize,
-    /// Counted from 1, or 0 for the start of the run.
+    /// The number of the worker's request, counted from 1, or 0 for the start of the run.
     pub(crate) request: u32,
     pub(crate) kind: Kind,
     pub(crate) until: Option<Trigger>,

@@ -1,4 +1,7 @@
 //! Puts the fork server into a command that runs Python: a script, a module, or a console script such as `celery`.
+//!
+//! The *fork server* is the Python script behind `--fork`. It imports the program once, and forks a new process for each run. A
+//! *console script* is an executable Python file that pip installs.
 
 use std::fs::File;
 use std::io::Read;
@@ -11,14 +14,15 @@ pub(crate) const FORK_ADVICE: &str = "--fork needs one command that runs Python,
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct ForkedCommand<'a> {
     before: Vec<&'a str>,
-    /// The interpreter and the path of a console script, which replace its name.
+    /// For a console script, its interpreter's command and its path. They replace the script's name in the command.
     script: Option<(Vec<String>, String)>,
     after: Vec<&'a str>,
 }
 
 impl<'a> ForkedCommand<'a> {
-    /// For the words of a command that runs in `directory`.
+    /// Splits the words of a command that runs in `directory`. Returns `None` if the command is not recognised as Python.
     pub(crate) fn of(words: &[&'a str], directory: &Path) -> Option<Self> {
+        // The program's name can follow `env`, `exec` and assignments of environment variables.
         let is_prefix = |it: &str| ["", "env", "exec"].contains(&it) || it.contains('=');
         let program = words.iter().position(|it| !is_prefix(it))?;
         let mut arguments = program + 1..words.len();
@@ -35,6 +39,7 @@ impl<'a> ForkedCommand<'a> {
                 after: words[position..].into(),
             });
         }
+        // `find` searches this process's `PATH`, which does not apply to a command that sets its own.
         let sets_path = words[..program].iter().any(|it| it.starts_with("PATH="));
         let path = find(words[program], directory).filter(|_| !sets_path)?;
         Some(ForkedCommand {
@@ -44,7 +49,7 @@ impl<'a> ForkedCommand<'a> {
         })
     }
 
-    /// `quote` is applied to the new words.
+    /// Returns the command with the fork server at the path `server` inserted. `quote` is applied only to the new words.
     pub(crate) fn words(&self, server: &Path, quote: fn(&str) -> String) -> Vec<String> {
         let server = server.to_string_lossy().into_owned();
         let new = match self.script.clone() {

@@ -1,4 +1,7 @@
-//! The closing blocks of `fencepost test`: one for the text report, and one for each case of a CI report.
+//! Builds the closing blocks of `fencepost test`: one block for the text report, and one for each case of a CI report.
+//!
+//! A *closing block* is the summary at the end of a report, with the result and fields such as `Cause`, `Fix` and `Next`. A *case* is
+//! the result for one property, or for one of the user's checks of an application.
 
 use std::time::Duration;
 
@@ -10,7 +13,7 @@ use fencepost_output::test_suite::{self, Suite};
 
 use crate::{Diagnosis, Report, Status};
 
-/// `without_timeout` is the user's command without `--timeout`.
+/// Renders the text report. `without_timeout` is the user's command without `--timeout`, which is suggested if the search timed out.
 pub fn text(report: &Report, without_timeout: &str, color: bool, verbose: bool) -> String {
     let mut block = block(report.status(), report.result(), &report.diagnoses());
     let (body, hint) = if verbose {
@@ -20,7 +23,7 @@ pub fn text(report: &Report, without_timeout: &str, color: bool, verbose: bool) 
     };
     block.add(Field::Scope, [report.scope() + hint]);
     if report.is_of_one_schedule() {
-        // It would repeat the user's own command.
+        // The field `Next` would only repeat the user's own command.
         block.next.clear();
     }
     if report.has_timed_out() && report.status() == Status::Unknown {
@@ -44,6 +47,7 @@ fn block(status: Status, result: String, diagnoses: &[Diagnosis]) -> Block {
     let mut block = Block::new(conclusion, result);
     let mut fixes = Vec::new();
     for diagnosis in diagnoses {
+        // A text that applies to all diagnoses needs no name in front of it.
         let item = |text: &String, is_shared: bool| {
             if is_shared {
                 text.clone()
@@ -103,7 +107,7 @@ impl Case {
         }
     }
 
-    /// An error, unless the case passes.
+    /// Returns a GitHub annotation with the severity of an error, or `None` if the case passes.
     pub fn annotation<'a>(&self, file: &'a str, line: usize) -> Option<Annotation<'a>> {
         let title = format!("{}: {}", self.name, self.verdict);
         (self.block.conclusion != Conclusion::Holds).then(|| Annotation {

@@ -1,5 +1,9 @@
 //! The properties that `test` checks: the properties of an audit, the properties that need more than a history of events, and the checks
 //! of an application.
+//!
+//! An *audit* is the analysis of a history of events that `fencepost audit` does. A *worker* is a process that uses the lock library
+//! under test. A *copy* is one running instance of the application under test, and a *lone* copy runs without the other copies. A
+//! *check* is the user's query or command that examines the data after a run. `docs/reference/test.md` is the manual of the command.
 
 use fencepost_audit::Property as Audited;
 
@@ -26,9 +30,9 @@ pub(crate) enum Property {
     UseAfterFault,
     GrowingLease,
     RenewalMargin,
-    /// Each copy of an application goes back to its usual work.
+    /// After a fault, each copy of an application goes back to its usual work.
     CopyRecovery,
-    /// Without a fault, each copy of an application ends as a lone one does.
+    /// Without a fault, each copy of an application exits as a lone copy does.
     CopyExit,
     Check(&'static Check),
 }
@@ -106,11 +110,11 @@ impl Property {
 pub(crate) enum Cause {
     /// The library, or the worker's use of it.
     Library,
-    /// The grants are not observed, and the run shows no excuse.
+    /// The test cannot see who owns the lock on the servers, and nothing in the run, such as a pause, excuses the holder.
     Unknown,
     /// A server that lost its data, or whose clock jumped.
     Server,
-    /// No lock library: the lease ended under a holder that could not know.
+    /// No lock library could have prevented the violation: the lease ended, and the holder could not know that.
     Lease,
 }
 

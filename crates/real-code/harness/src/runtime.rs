@@ -1,4 +1,8 @@
 //! The table of language runtimes: what makes each repeatable, and the worker that `fencepost new` writes for it.
+//!
+//! A *worker* is a small program that uses the lock library under test. Its *support file* implements the *worker contract*, which is
+//! the set of output lines and environment variables through which it talks to the test. A run is *repeatable* if the same faults lead
+//! to the same requests in the same order.
 
 use clap::ValueEnum;
 use clap::builder::PossibleValue;
@@ -8,7 +12,7 @@ use clap::builder::PossibleValue;
 pub(crate) enum Setting {
     /// Sets a variable.
     Set(&'static str, &'static str),
-    /// Sets a variable, unless the user has.
+    /// Sets a variable, unless the user has already set it.
     Default(&'static str, &'static str),
     /// Writes a file, and adds `option` and the file's path to the user's value of `variable`.
     Load {
@@ -28,7 +32,8 @@ pub struct Runtime {
     template: &'static str,
     /// The name and source of the file that the template imports.
     support: (&'static str, &'static str),
-    /// Labels and commands, in which `{file}` stands for the worker's source, and `{stem}` for that without its extension.
+    /// Pairs of a label and a command. In a command, `{file}` stands for the worker's source file, and `{stem}` for the file's name
+    /// without its extension.
     next_steps: &'static [(&'static str, &'static str)],
     settings: &'static [Setting],
 }
@@ -66,7 +71,7 @@ const NODE: Runtime = Runtime {
         ("Test it:", "fencepost test -- node {file}"),
     ],
     settings: &[
-        // The kernel's queues of io_uring would hide work from the test for quiescence.
+        // The kernel's queues of io_uring would hide pending work when the harness tests whether the process is idle.
         Setting::Set("UV_USE_IO_URING", "0"),
         Setting::Load {
             variable: "NODE_OPTIONS",

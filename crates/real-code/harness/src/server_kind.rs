@@ -1,4 +1,6 @@
-//! The value of `--server`: a built-in server, a shipped server file, or the path of one.
+//! The value of `--server`: a built-in server, the name of a server file that ships with Fencepost, or the path of a server file.
+//!
+//! A *server file* is a TOML file that says how to start a server for which the harness has no built-in support.
 
 use std::ffi::OsStr;
 
@@ -61,7 +63,7 @@ impl ServerKind {
         }
     }
 
-    /// Whether it can have this kind of fault. ZooKeeper breaks the connection instead of sending a transient error.
+    /// Whether this server can have this kind of fault. ZooKeeper breaks the connection instead of sending a transient error.
     pub(crate) fn supports(self, kind: Kind) -> bool {
         match self {
             _ if kind.delays_commit() => self == ServerKind::Postgres,
@@ -72,7 +74,7 @@ impl ServerKind {
         }
     }
 
-    /// The argument that selects it, quoted for a shell.
+    /// The value of `--server` that selects this server, quoted for a shell.
     pub(crate) fn argument(self) -> String {
         match self.file() {
             Some(file) => for_a_shell(&file.path),

@@ -1,5 +1,8 @@
 //! Describes an application under test: a program that knows nothing of Fencepost, the servers that it uses, and the checks with which
 //! its owner decides whether the data is correct after a run.
+//!
+//! A *copy* is one running instance of the application under test, and a *lone* copy runs without the other copies. Its *rivals* are
+//! the other copies. The *pattern* of a request is the part of its text that it shares with its repetitions. A *node* is a server.
 
 mod file;
 
@@ -15,19 +18,24 @@ use crate::time::Millis;
 /// The commented application file that `fencepost new --application` writes.
 pub const APPLICATION_TEMPLATE: &str = include_str!("../../templates/application.toml");
 
+/// The range, in milliseconds, of the durations that an application file may state.
 pub(crate) const DURATIONS: RangeInclusive<Millis> = 100..=86_400_000;
 
-/// `docs/reference/applications.md` describes the keys.
+/// The contents of an application file. `docs/reference/applications.md` describes the keys.
 #[derive(Debug, Default)]
 pub(crate) struct Application {
-    /// As given on the command line.
+    /// The path of the file, as given on the command line.
     pub(crate) path: String,
     /// Where the application's commands run.
     pub(crate) directory: PathBuf,
+    /// The command that starts one copy.
     pub(crate) run: String,
     pub(crate) setup: Option<String>,
+    /// How long the lock stays taken after its holder has died.
     pub(crate) lease: Millis,
+    /// How often the program looks for work, which is also called its *period*. A copy that exits starts again after this time.
     pub(crate) every: Millis,
+    /// How long a run goes on after its faults, if the file states that.
     pub(crate) recovery: Option<Millis>,
     /// Never empty.
     pub(crate) servers: Vec<Server>,
@@ -37,7 +45,7 @@ pub(crate) struct Application {
 
 #[derive(Debug)]
 pub(crate) struct Server {
-    /// The variable that has its URL.
+    /// The environment variable that has the server's URL.
     pub(crate) variable: String,
     pub(crate) kind: ServerKind,
 }
@@ -56,14 +64,14 @@ pub(crate) struct Check {
 }
 
 impl Server {
-    /// What the names of its other variables start with.
+    /// The prefix of the server's other environment variables, such as `REDIS` in `REDIS_HOST`.
     pub(crate) fn prefix(&self) -> &str {
         self.variable.trim_suffix("_URL")
     }
 }
 
 impl Check {
-    /// What makes it pass, for a report.
+    /// Describes the result with which the check passes, for a report.
     pub(crate) fn expected(&self) -> String {
         self.expect
             .as_deref()
@@ -111,11 +119,11 @@ pub(crate) struct Baseline {
 pub(crate) struct LoneRequest {
     pub(crate) number: u32,
     pub(crate) is_write: bool,
-    /// For each other copy, the requests by which it shows that it has come as far. There is always one.
+    /// For each other copy, the requests by which that copy shows that it has come as far. There is always at least one request.
     pub(crate) of_others: Vec<Vec<ExpectedRequest>>,
 }
 
-/// What identifies a request whose pattern holds a process id or a random value.
+/// Identifies a request whose pattern varies between runs, because it contains a process id or a random value.
 #[derive(Clone, Debug)]
 pub(crate) struct Variation {
     pub(crate) node: usize,
@@ -123,17 +131,18 @@ pub(crate) struct Variation {
     pub(crate) words: BTreeSet<String>,
     /// The patterns of other requests that have those words too, but do not vary.
     pub(crate) others: BTreeSet<String>,
-    /// How many requests like it a lone copy has sent, up to this one.
+    /// How many matching requests a lone copy has sent, up to and including this request.
     pub(crate) count: usize,
 }
 
+/// A request that a copy sends when it runs alone, and must therefore also send while another copy runs on the same machine.
 #[derive(Clone, Debug)]
 pub(crate) struct ExpectedRequest {
     pub(crate) pattern: String,
     pub(crate) text: String,
     /// The words that it shares with A's request, and that must recur besides the pattern.
     pub(crate) words: BTreeSet<String>,
-    /// Only if its pattern differs between lone runs.
+    /// How to recognise the request. This is set only if the pattern differs between lone runs.
     pub(crate) variation: Option<Variation>,
     /// When the request should long have been sent.
     pub(crate) due: Millis,

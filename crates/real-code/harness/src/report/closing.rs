@@ -1,4 +1,8 @@
-//! What a test contributes to the closing block of the command's report.
+//! Words a test's part of the *closing block*, which is the summary at the end of a report: the result, the causes, the fixes and the
+//! scope.
+//!
+//! An *example* is a violation together with the schedule of faults that shows it. A *defect* is a known kind of bug, which has a name.
+//! A failure is *unnamed* if it fits no defect. A *clue* is evidence that helps to explain a violation without naming a defect.
 
 use super::rules::Standing;
 use super::wording::{count, joined};
@@ -7,7 +11,7 @@ use crate::defect::Defect;
 use crate::findings::Example;
 use crate::property::Cause;
 
-/// The block has room for so many failures. The others keep their repairs beside their timelines.
+/// The number of failures that the block has room for. The repairs of further failures are printed beside their timelines.
 const MOST_DIAGNOSES: usize = 2;
 
 /// One finding, in sentences.
@@ -26,14 +30,14 @@ pub struct Diagnosis {
 }
 
 impl Report {
-    /// The first line, to follow a label with the status.
+    /// The report's first line without its first word, which is the status. The closing block prints its own label for the status.
     pub fn result(&self) -> String {
         let line = self.first_line();
         let rest = line.split_once(' ').map_or("", |(_status, rest)| rest);
         rest.to_owned()
     }
 
-    /// The first failures, or else those that a stop has left unconfirmed.
+    /// Describes the first failures. If there are none, describes the failures that are unconfirmed because the search was stopped.
     /// [`Report::brief_text`] leaves out their causes and repairs, and the command of the first.
     pub fn diagnoses(&self) -> Vec<Diagnosis> {
         let defects = self
@@ -123,9 +127,10 @@ impl Report {
         })
     }
 
-    /// About one defect of the example, or about all.
+    /// Describes one defect of the example, or the whole example if `defect` is `None`.
     fn diagnosis(&self, example: &Example, defect: Option<Defect>) -> Diagnosis {
         let violation = &example.violation;
+        // Only a failed check of an application has a `failure`. The other arm describes a violation by a lock library.
         let (cause, repair) = match &example.failure {
             Some(failure) => (
                 format!(

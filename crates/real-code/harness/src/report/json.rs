@@ -1,4 +1,4 @@
-//! The report for programs. `docs/reference/test.md` describes it.
+//! Renders the report of `fencepost test` as JSON. `docs/reference/test.md` describes the fields.
 
 use serde_json::{Value, json};
 
@@ -11,6 +11,7 @@ use crate::names::{name_of, worker_name};
 use crate::property::Property;
 use crate::schedule::Schedule;
 
+/// The version of the JSON format, which is the value of the field `format`.
 const FORMAT: u32 = 1;
 
 fn status(status: Status) -> &'static str {

@@ -1,4 +1,8 @@
-//! The result of a test, and its reports. `verdict` decides whether it passes.
+//! The result of a test, and its reports. The module `verdict` decides whether the test passes.
+//!
+//! A finding *decides* if it fails a test that does not expect it. The *expectations file* lists the findings that the user expects. A
+//! *defect* is a known kind of bug, which has a name. A *schedule* says which work and which faults one run has. An *example* is a
+//! violation together with the schedule that shows it.
 
 mod aborted;
 mod application;
@@ -30,10 +34,10 @@ use crate::findings::{Example, Findings};
 use crate::options::Options;
 use crate::property::Property;
 
-/// Whether a property, or the whole test, passes. The worst comes last.
+/// Whether a property, or the whole test, passes. The variants are ordered from best to worst, so `max` combines them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Status {
-    /// Nothing that decides was found, or just what was expected.
+    /// Nothing was found that fails the test, or exactly the expected findings were found.
     Passed,
     /// The search was stopped, or could not decide.
     Unknown,
@@ -63,7 +67,8 @@ pub struct Case {
     pub verdict: &'static str,
     /// One line.
     pub summary: String,
-    /// The line of the expectations file that names the property. Without such a file, that of an application's check.
+    /// The line of the expectations file that names the property. Without that file, it is the line of the check in the application
+    /// file.
     pub line: Option<usize>,
 }
 
@@ -122,7 +127,7 @@ impl Report {
             .collect()
     }
 
-    /// Only if `--deny-warnings` fails the test.
+    /// Returns a failed case if there are warnings and `--deny-warnings` was given.
     fn case_of_warnings(&self) -> Option<Case> {
         let warnings = self.options.deny_warnings.then(|| self.warnings());
         Some(Case {
@@ -169,7 +174,8 @@ impl Report {
             .collect()
     }
 
-    /// An expectations file that lists the findings, unless the search was stopped or is only a part.
+    /// An expectations file that lists the findings. Returns `None` if the search was stopped, or has run only one part of the
+    /// schedules.
     pub fn expectations(&self) -> Option<String> {
         let mut header = format!(
             "# The findings that `fencepost test --expect` accepts, by property and kind of fault.\nformat = {FORMAT}\n"
@@ -213,7 +219,7 @@ impl Report {
         self.rules().examples(|it| it.property == property)
     }
 
-    /// The schedules that are evidence for a pass.
+    /// Counts the schedules that are evidence for a pass, which leaves out the schedules in which a rival gave up waiting for the lock.
     fn contested_schedules(&self) -> String {
         count(self.schedules() - self.findings.gave_up.len(), "schedule")
     }

@@ -1,4 +1,13 @@
 //! Decides which findings fail the test, given what is accepted and expected.
+//!
+//! - A *defect* is a known kind of bug, which has a name. The user can *accept* a defect with `--accept`, or *expect* a finding in an
+//!   expectations file.
+//! - A *note* is a defect that only costs time, and that a correct lock may have.
+//! - A *class* is all violations with the same property, cause and defects. A class *decides* if it fails a test that does not expect
+//!   it.
+//! - An *example* is a violation together with the schedule of faults that shows it.
+//! - A *fence* is a check by which the data store rejects the writes of a former holder, for example by their fencing token.
+//! - The *traits* are what the runs without faults have shown about the lock.
 
 use std::collections::BTreeSet;
 
@@ -57,7 +66,7 @@ impl<'a> Rules<'a> {
         examples
     }
 
-    /// The simplest example of a property that fails, or else that decides, or else of all.
+    /// The simplest example of a property. An example that fails the test is preferred, and then an example whose class decides.
     pub(crate) fn best_example(self, property: Property) -> Option<&'a Example> {
         let examples = self.examples(|it| it.property == property).into_iter();
         examples.min_by_key(|it| (!self.fails(it), !self.decides(&it.violation.class())))
@@ -69,7 +78,8 @@ impl<'a> Rules<'a> {
         match (property, class.cause) {
             (_, Cause::Lease) => self.is_harm_of_lease(class) && !options.accepts_lease(),
             _ if self.is_accepted(class) || self.is_fenced_off(class) => false,
-            // A worker with a token relies on its fence, which is there for just this case, and which its writes test.
+            // A worker with a fencing token relies on its fence, which exists for exactly this case. The worker's writes test that
+            // fence.
             (Property::Audited(Audited::HoldAfterExpiry), _) => {
                 !traits.has_tokens || traits.writers.is_empty()
             }
@@ -77,7 +87,7 @@ impl<'a> Rules<'a> {
         }
     }
 
-    /// Whether a worker only believes that it still holds the lock, and a fence has kept the data safe from such workers.
+    /// Whether the only problem is that a worker wrongly believes that it still holds the lock, and a fence has kept the data safe.
     pub(super) fn is_fenced_off(self, class: &Class) -> bool {
         let is_wrong_belief = matches!(
             class.property,
@@ -94,7 +104,7 @@ impl<'a> Rules<'a> {
             && !found.any(|other| other.property.is_effect())
     }
 
-    /// Whether any lock that expires allows it, and it damages the data, or may do so unseen.
+    /// Whether every lock that expires allows this violation, and the violation damages the data or may damage it unobserved.
     pub(super) fn is_harm_of_lease(self, class: &Class) -> bool {
         let is_unjudged =
             class.property == Audited::BeliefOverlap.into() && !self.findings.traits.judges_data();
@@ -105,6 +115,7 @@ impl<'a> Rules<'a> {
         !class.defects.is_empty() && self.unaccepted(class).next().is_none()
     }
 
+    /// The defects of a class that are neither notes nor accepted.
     fn unaccepted(self, class: &Class) -> impl Iterator<Item = Defect> {
         let defects = class.defects.iter().copied();
         defects.filter(move |it| !it.is_note() && !self.options.accepts(*it))
@@ -132,9 +143,12 @@ impl<'a> Rules<'a> {
             .unwrap_or_default()
     }
 
+    /// Whether an example fails the test, given the expectations file.
     pub(crate) fn fails(self, example: &Example) -> bool {
         let class = example.violation.class();
         let listed = self.options.expectations.defects.as_ref();
+        // `is_listed` is `None` if the file has no list of defects. A defect that is missing from the list overrides the property's
+        // line.
         let is_listed =
             listed.map(|it| self.unaccepted(&class).all(|defect| it.0.contains(&defect)));
         let expected = self.options.expectations.properties.get(&class.property);
@@ -147,7 +161,8 @@ impl<'a> Rules<'a> {
         }
     }
 
-    /// The defects because of which an example fails: the new ones, or else those that are not accepted, or else all.
+    /// The defects because of which an example fails. These are its new defects if it has any, or else its defects that are not
+    /// accepted, or else all of its defects. The set is empty if the example does not fail.
     fn failing_defects(self, example: &Example) -> BTreeSet<Defect> {
         let class = example.violation.class();
         let unaccepted = self.unaccepted(&class).into_set();

@@ -1,4 +1,7 @@
-//! Prints the steps of a run.
+//! Prints the *timeline* of a run, which has one line for each step, such as a request or a fault.
+//!
+//! A step that can repeat has a *pattern*, which is the part of its text that its repetitions share. A *remark* is a line that starts
+//! with `!` and comments on the step before it. An *example* is a violation together with the run that shows it.
 
 use fencepost_document::collections::OrderBy;
 
@@ -13,7 +16,8 @@ pub(super) enum Line<'a> {
     Omitted(String),
 }
 
-/// Leaves out a request that only repeats one since the last other step, and says how many were left out.
+/// Turns steps into lines. A request is left out if its worker has already sent it since the last step without a pattern. A line says
+/// how many requests were left out.
 pub(super) fn lines(steps: &[Step]) -> Vec<Line<'_>> {
     let (mut lines, mut seen, mut omitted) = (Vec::new(), Vec::new(), 0);
     // The starts and exits of an application repeat too, and go to no server.
@@ -47,8 +51,10 @@ pub(super) fn lines(steps: &[Step]) -> Vec<Line<'_>> {
     lines
 }
 
-/// Splits the run that these examples share after each piece of evidence and each violation, with a remark on it.
+/// Splits the run that these examples share after each piece of evidence and each violation. Each part consists of its steps, the
+/// remark that follows them, and the example that the remark is about.
 pub(super) fn annotated<'a>(examples: &[&'a Example]) -> Vec<(&'a [Step], String, &'a Example)> {
+    // Each entry has the number of steps before the remark, the remark's text, and its example.
     let mut remarks: Vec<(usize, String, &Example)> = Vec::new();
     for example in examples {
         for evidence in &example.violation.evidence {
@@ -98,7 +104,7 @@ pub(super) fn render_before(steps: &[Step], remark: &str) -> String {
     format!("{}{:13}!  {remark}\n", render(steps), "")
 }
 
-/// Each remark follows so many steps.
+/// Renders steps with remarks between them. The number beside each remark says how many steps precede it.
 pub(super) fn render_with(steps: &[Step], remarks: &[(usize, String)]) -> String {
     let (mut text, mut shown) = (String::new(), 0);
     for (position, remark) in remarks {

@@ -1,4 +1,7 @@
 //! Words the start of a fault or of a change of order, for a timeline and for a sentence.
+//!
+//! A *change of order* is not a failure: it only lets other workers' requests overtake a request. A *worker* is a process under test.
+//! In the texts, `#3` is the worker's third request.
 
 use crate::fault::Fault;
 use crate::fault_kind::Kind;
@@ -8,7 +11,7 @@ use crate::server::codec::text::shortened_request;
 /// The text of a fault ends with its request, which can be long.
 const LONGEST_SENTENCE: usize = 110;
 
-/// Words, by how they join the name of their worker.
+/// The description of a fault. The variant says how it is joined to the name of its worker.
 #[derive(Debug)]
 enum Phrase {
     /// As in "pauses".
@@ -23,13 +26,14 @@ enum Phrase {
 pub(crate) struct Beginning {
     fault: Fault,
     phrase: Phrase,
-    /// Whether a fault takes effect. A change of order is none.
+    /// Whether a fault takes effect. This is false for a change of order.
     is_fault: bool,
-    /// The text of the request, unless a step of its own shows it.
+    /// The text of the request, unless a separate step of the timeline shows it.
     pub(super) request: Option<String>,
 }
 
 impl Beginning {
+    /// Describes a fault. `is_total` says whether a partition or a reset affects all of the worker's connections to the lock servers.
     pub(super) fn of(fault: Fault, server: &str, is_total: bool) -> Beginning {
         use Phrase::{Clause, Possession, Predicate};
         let number = fault.request;
@@ -126,7 +130,7 @@ impl Beginning {
         self.fault.worker
     }
 
-    /// The text of its step, beside the name of its worker.
+    /// The text of the step in a timeline, which shows it beside the name of its worker.
     pub(super) fn row(&self) -> String {
         let label = if self.is_fault { "FAULT: " } else { "" };
         let request = self
@@ -140,7 +144,7 @@ impl Beginning {
         }
     }
 
-    /// `None` unless a fault takes effect.
+    /// A full sentence that names the worker. Returns `None` unless a fault takes effect.
     pub(crate) fn sentence(&self) -> Option<String> {
         let name = worker_name(self.fault.worker);
         let with_request = |text: &String| match &self.request {

@@ -1,4 +1,8 @@
 //! A *lane* is the set of servers, workers and ports with which one thread of `test` runs its schedules.
+//!
+//! A *schedule* says which work and which faults one run has. A *worker* is a process under test. A *node* is a server. Workers reach
+//! the nodes only through the harness's proxy, and all processes run on a virtual clock that the lane sets. To *settle* a node is to
+//! wait until it can do nothing more without input or time.
 
 use std::net::TcpListener;
 use std::sync::Arc;
@@ -30,9 +34,11 @@ pub(crate) struct Lane {
     pub(crate) wall_start: Millis,
     /// The recording of an application's `setup` command.
     pub(crate) recording: Option<Recording>,
-    /// False once a server has answered a replay differently.
+    /// Whether `recording` may be replayed. This becomes false once a server has answered a replay differently.
     pub(crate) can_replay: bool,
+    /// Takes the progress messages and unconfirmed failures of the running schedule.
     pub(crate) news: News,
+    /// The further lanes that `with_spares` has started, which are kept for its next call.
     spares: Vec<Lane>,
     stop: Arc<AtomicBool>,
     pub(crate) directory: PrivateDirectory,
@@ -93,11 +99,11 @@ impl Lane {
         Ok(())
     }
 
-    /// Ends all others. They are made anew when they are next provided.
+    /// Ends all workers except the first `count`. `provide_workers` creates them again when they are next needed.
     pub(crate) fn keep_workers(&mut self, count: usize) {
         self.workers.truncate(count);
         self.listeners.truncate(count);
-        // It may have their ports in its requests.
+        // The recorded requests may contain the ports of the removed workers.
         self.recording = None;
     }
 
@@ -132,7 +138,7 @@ impl Lane {
         result
     }
 
-    /// Makes the first whole second from `time` on the start of the run.
+    /// Rounds `time` up to a whole second, and makes that the start of the run, which is time 0.
     pub(crate) fn move_start(&mut self, time: Millis) -> Result<()> {
         let time = time.next_multiple_of(SECOND);
         self.wall_start += time;
@@ -168,8 +174,10 @@ impl Lane {
         Ok(self.workers[worker].clock.refuse_ports(&ports)?)
     }
 
-    /// The clock of a server with timers must not go back, not even from an offset. Each run starts at the same phase of
-    /// its ticks, and at a whole `unit`, so that a worker's floating-point times round alike.
+    /// Chooses the time on the servers' clocks at which the next run starts.
+    ///
+    /// The clock of a server with timers must not go back, not even from an offset. Each run starts at the same phase of the server's
+    /// ticks, and at a multiple of `unit`, so that a worker's floating-point times are rounded in the same way.
     fn next_start(&self, gap: Millis, unit: Millis) -> Millis {
         if self.settings.layout.replicas == 0 && !self.nodes.iter().any(|it| it.profile.has_timers)
         {
@@ -187,8 +195,8 @@ impl Lane {
         start
     }
 
-    /// Removes all traces of the last run. The next starts at least `gap` later, at a whole `unit`. The wall clocks then
-    /// show `wall_start`, or else have moved as far.
+    /// Removes all traces of the last run. The next run starts at least `gap` later, at a multiple of `unit`. The wall clocks then show
+    /// `wall_start`. If that is `None`, they show the time of the new start.
     pub(crate) fn reset(
         &mut self,
         gap: Millis,

@@ -1,4 +1,7 @@
-//! Threads that each own a lane. Results come back in the order of their jobs, whichever lane ran them.
+//! A pool of threads that run the schedules of a test. Each thread owns a *lane*, which is a private set of servers and processes.
+//!
+//! Results come back in the order of their jobs, whichever lane ran them. While it waits, the pool shows the *news* of the lanes: their
+//! current activity, and the failures that they have found but that are not yet confirmed.
 
 use std::any::Any;
 use std::collections::BTreeSet;
@@ -18,10 +21,10 @@ use crate::schedule::Schedule;
 
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Returns whether it has failed.
+/// A unit of work for a thread. It gets the thread's lane, or the error from starting the lane, and returns whether it has failed.
 type Job = Box<dyn FnOnce(Result<&mut Lane>) -> bool + Send>;
 
-/// Hides the type of its output, so that the channel is compiled once.
+/// A job whose output type is erased, so that the code of the channel is compiled only once.
 type Task = Box<dyn FnOnce(&mut Lane) -> Result<Output> + Send>;
 type Output = Box<dyn Any + Send>;
 
@@ -55,7 +58,8 @@ pub(crate) fn with_pool<T>(
                 let mut lane = None;
                 while let Some(job) = next_job() {
                     let started = lane.get_or_insert_with(|| Lane::start(settings, stop, &news));
-                    // An error leaves the lane in the middle of a run.
+                    // An error leaves the lane in the middle of a run, so the lane is dropped. A failure to start it is kept for later
+                    // jobs.
                     if job(started.as_mut().map_err(|error| error.clone())) {
                         lane.take_if(|it| it.is_ok());
                     }
@@ -101,7 +105,7 @@ impl Pool<'_> {
         self.deadline.is_some_and(|it| it <= Instant::now())
     }
 
-    /// Tells of the confirmed failures that are new.
+    /// Shows the confirmed failures that have not been shown as confirmed before.
     pub(crate) fn show_failures(&mut self, failures: &[(String, Schedule)]) {
         self.progress.violated = failures.len();
         for (name, schedule) in failures {
@@ -146,7 +150,7 @@ impl Pool<'_> {
         Ok(results.remove(0))
     }
 
-    /// Like [`Pool::map`], but a stop or an error keeps the results so far. Each adds `weight` to the progress.
+    /// Like [`Pool::map`], but a stop or an error keeps the results so far. Each successful job adds `weight` to the progress.
     pub(crate) fn map_until_stopped<I: Send + 'static, T: Send + 'static>(
         &mut self,
         items: Vec<I>,

@@ -1,4 +1,7 @@
 //! What a command has sent to the servers and left in a directory, so that a lane can repeat it without the command.
+//!
+//! The command is an application's `setup`, which prepares the data before each run. A *lane* is the set of servers and processes that
+//! one thread of the test uses. A *node* is a server. To *settle* a node is to wait until it can do nothing more without input or time.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -102,7 +105,7 @@ fn create_directory(directory: &Path, entries: &Listing) -> io::Result<bool> {
 }
 
 impl Recording {
-    /// `None` if the files could not be restored.
+    /// Records the files in `directory` together with the calls. Returns `None` if a replay could not restore the files.
     pub(crate) fn new(calls: Vec<Call>, directory: &Path, end: Millis) -> Option<Recording> {
         let mut files = Vec::new();
         let is_whole = collect_files(directory, &mut files).unwrap_or(false);
@@ -164,7 +167,8 @@ impl Recording {
     }
 }
 
-/// Closes all but the `open` connections. Returns false if one has a message that answers no request.
+/// Closes all connections except the `open` ones. Returns false if one of them has received a message that answers no request.
+/// `connections` has the socket and the node of each connection, by its id.
 fn close(
     nodes: &mut Nodes,
     connections: &mut BTreeMap<usize, (Peer, usize)>,

@@ -2,6 +2,10 @@
 //!
 //! That record then has the requests, exits, errors and digest of a whole run, so the search plans the same further schedules
 //! from it. The texts of the appended steps keep the request numbers of their own run, so no report may show them.
+//!
+//! The *record* is the log of everything that has happened in a run. Its *digest* is a running hash, to which each *fact* adds. The
+//! *prefix* of a fact or a request is the digest before it. A `Mark` is a position in a record, given as the lengths of its lists. An
+//! *exchange* is a request with its reply.
 
 use std::collections::HashMap;
 
@@ -26,7 +30,8 @@ pub(crate) struct Segment {
 }
 
 impl Segment {
-    /// A segment does not keep the refused connections and the undecoded traffic, of which a report must warn.
+    /// Whether a segment can stand for this record. A segment does not keep refused connections or undecoded traffic, about which a
+    /// report must warn.
     pub(crate) fn can_describe(record: &Record) -> bool {
         record.refused.is_empty() && record.undecoded.is_empty()
     }
@@ -45,13 +50,14 @@ impl Segment {
         }
     }
 
-    /// Whether it has only steps of this worker.
+    /// Whether all steps of the segment belong to this worker.
     pub(crate) fn is_of(&self, worker: usize) -> bool {
         self.steps.iter().all(|it| it.worker == Some(worker))
     }
 
-    /// Appends its part from `from` on to a record that has come as far as `to`.
+    /// Appends the segment's part after `from`, a position in its original record, to `record`, whose current position is `to`.
     pub(crate) fn append(&self, record: &mut Record, from: Mark, to: Mark) {
+        // Maps each prefix in the original record to the corresponding prefix in `record`.
         let mut prefixes = HashMap::new();
         for fact in &self.facts[from.facts - self.start.facts..] {
             prefixes.insert(fact.prefix, record.digest());

@@ -1,4 +1,9 @@
 //! A *trial* is a schedule that the search plans to run, with its priority. Its *outcome* is what the run has shown.
+//!
+//! A *schedule* says which work and which faults one run has. The search grows schedules step by step: an *extension* adds one fault or
+//! one yield to a schedule that has run. A worker *yields* if the schedule lets the other workers' requests go first. A *workload* says
+//! how long each worker works. A *class* is all violations with the same property, cause and known kinds of bug. A *digest* is a hash
+//! of the steps of a run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -39,16 +44,16 @@ pub(crate) enum Priority {
     AddedRound,
 }
 
-/// A fault or a yield to add to a schedule.
+/// A fault or a yield to add to a schedule: the request at which it happens, its kind, and the priority of the new schedule.
 pub(crate) type Extension = (FaultPoint, Kind, Priority);
 
 #[derive(Clone)]
 pub(crate) struct Trial {
     pub(crate) schedule: Schedule,
     pub(crate) priority: Priority,
-    /// The digest of the steps before its last fault, in the run without that fault.
+    /// The digest of the steps before the schedule's last fault, as they were in the run without that fault.
     pub(crate) prefix: Option<u64>,
-    /// What is violated even without that fault.
+    /// The classes of violation that occur even without the last fault.
     pub(crate) inherited: Arc<BTreeSet<Class>>,
 }
 
@@ -134,6 +139,8 @@ impl Outcome {
         })
     }
 
+    /// Whether the run has failed to repeat the run that it was planned from: a fault did not happen, or the steps before the last
+    /// fault were different.
     pub(crate) fn has_diverged(&self) -> bool {
         let (applied, trial) = (&self.record.applied, &self.trial);
         applied.len() != trial.schedule.faults.len()

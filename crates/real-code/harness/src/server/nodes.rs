@@ -1,5 +1,9 @@
 //! The named servers that one thread of `test` uses. They are indexed like a worker's ports: first the data store, then the other
 //! servers.
+//!
+//! A *worker* is a process under test. It has one port of the proxy for each index, and an index is called a *node*. Node 0, `STORE`,
+//! is for the data that the lock protects, and the lock servers start at node 1, `PRIMARY`. A *host* is an actual server. If the store
+//! has no server of its own, nodes 0 and 1 have the same host.
 
 use std::ops::{Index, IndexMut, Range};
 use std::path::Path;
@@ -34,7 +38,7 @@ pub(crate) struct Layout {
 
 pub(crate) struct Nodes {
     servers: Vec<Node>,
-    /// The index of the first server. It is 1 unless the store is a server of its own.
+    /// The node of `servers[0]`. It is 0 if the store is a separate server, and 1 otherwise.
     first: usize,
     /// What timelines call each port.
     names: Vec<String>,
@@ -65,15 +69,16 @@ impl Nodes {
         Ok(nodes)
     }
 
-    /// What points the usual clients at these ports of the proxy.
+    /// The environment variables that point the usual client libraries at these ports of the proxy.
     pub(crate) fn client_settings(&self, ports: &[u16], directory: &Path) -> Result<Environment> {
         let used = usize::from(!self.has_store)..self.len();
         let settings = used.map(|it| self[it].client_settings(ports[it], directory));
         Ok(settings.collect::<Result<Vec<_>>>()?.concat())
     }
 
-    /// The keys that most lock servers have, those with an expiry first.
+    /// The keys that a majority of the lock servers have. Keys with an expiry come first, and within each group collections come last.
     pub(crate) fn majority_keys(&self) -> Vec<Vec<u8>> {
+        // Skip the store if it is a separate server.
         let nodes = &self.servers[1 - self.first..];
         let has_majority = |name: &[u8]| {
             nodes.iter().filter(|it| it.keys.contains_key(name)).count() > nodes.len() / 2
@@ -120,11 +125,12 @@ impl Nodes {
         node.max(self.first)
     }
 
+    /// Whether this node's server also has the protected data.
     pub(crate) fn has_data(&self, node: usize) -> bool {
         self.has_store && self.host(node) == self.host(STORE)
     }
 
-    /// Whether any server is that of a server file.
+    /// Whether any server is described by a server file, instead of being built in.
     pub(crate) fn has_file(&self) -> bool {
         self.iter().any(|it| it.file().is_some())
     }

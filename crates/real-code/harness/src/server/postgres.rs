@@ -36,9 +36,9 @@ impl Cluster {
             .flatten();
         let mut directories: Vec<_> = versions.map(|it| it.path().join("bin")).collect();
         directories.sort_by(|a, b| b.cmp(a));
-        // The other programs are beside the real one, and maybe not beside a link to it.
+        // PostgreSQL's other programs are beside the real `initdb`, and maybe not beside a link to it.
         let initdb = find_program("initdb", &directories, "postgresql")?.canonicalize()?;
-        // A superuser can run programs, so other local users must not connect as one.
+        // A superuser can run programs, so other local users must not be able to connect as the superuser.
         let mut secret = [0; 16];
         File::open("/dev/urandom")?.read_exact(&mut secret)?;
         let password = format!("{:032x}", u128::from_ne_bytes(secret));

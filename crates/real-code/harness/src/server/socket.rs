@@ -1,4 +1,7 @@
 //! Loopback sockets that never block, for the proxy and for replication.
+//!
+//! A large message does not fit into the kernel's buffers, so it passes in parts, and the other process must run between the parts. The
+//! connection is then *streaming*. A process is *at rest* when it can do nothing more until it gets input or the virtual clock moves.
 
 use std::collections::VecDeque;
 use std::fs::File;
@@ -16,7 +19,9 @@ use crate::error::{Error, Result};
 const LARGE: usize = 16 << 10;
 /// A Unix socket is also full after a few hundred short writes.
 const LARGE_FOR_UNIX: usize = 1 << 10;
+/// The limit on the bytes that have been received and not yet taken.
 const LARGEST: usize = 1 << 30;
+/// The real time to sleep while TCP still has bytes in transit.
 const NAP: Duration = Duration::from_micros(500);
 
 /// Opens a port of the proxy, which never blocks.
@@ -36,7 +41,7 @@ pub(crate) struct Peer {
     unsent: VecDeque<u8>,
     /// Whether so much has passed at once that the other end may be in the middle of a message.
     is_streaming: bool,
-    /// Both ends as of the last [`Peer::transfer`], if that has moved nothing.
+    /// The kernel's state of this end and of the other end at the last [`Peer::transfer`], if that call has moved nothing.
     last_state: Option<[Entry; 2]>,
 }
 
@@ -83,7 +88,7 @@ impl Peer {
         std::mem::take(&mut self.received)
     }
 
-    /// What the socket does not take now is left to [`Peer::transfer`].
+    /// Sends bytes. The bytes that the socket does not accept now are sent later, by [`Peer::transfer`].
     pub(crate) fn send(&mut self, bytes: &[u8]) {
         self.unsent.extend(bytes);
         self.note_length(bytes.len());
@@ -142,6 +147,7 @@ impl Peer {
             [Entry::of(own, other), Entry::of(other, own)].map(Option::unwrap_or_default)
         });
         let [own, other] = state.unwrap_or_default();
+        // More bytes will arrive here, or this end has sent bytes that have not yet reached the other end's empty queue.
         let is_on_its_way =
             own.unread + other.unacknowledged > 0 || own.unacknowledged > 0 && other.unread == 0;
         if is_on_its_way {
@@ -157,8 +163,8 @@ impl Peer {
     }
 }
 
-/// A process that another thread is starting holds a copy of every descriptor until its `exec`. Closing ours would then
-/// tell the peer only later, when the run has found it idle and moved on.
+/// Shuts the socket down explicitly. A process that another thread is starting holds a copy of every descriptor until its `exec`. If
+/// this descriptor were only closed, the peer would notice that too late, when the run has found the peer idle and moved on.
 impl Drop for Peer {
     fn drop(&mut self) {
         // This fails only if the connection has already ended.

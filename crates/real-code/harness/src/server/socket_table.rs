@@ -23,12 +23,12 @@ pub(super) struct Entry {
     pub(super) unread: u32,
     /// The bytes that its process has written, and that the other end has not acknowledged.
     pub(super) unacknowledged: u32,
-    /// `None` once it is closed.
+    /// The id of the user who owns the socket, or `None` once the socket is closed.
     pub(super) user: Option<u32>,
 }
 
 impl Entry {
-    /// `None` if that end is gone.
+    /// Looks up the end at `port` of the connection to `other_port`. Returns `None` if that end is gone.
     pub(super) fn of(port: u16, other_port: u16) -> Option<Entry> {
         ask_kernel(port, other_port).unwrap_or_else(|_| read_proc(port, other_port))
     }
@@ -42,7 +42,7 @@ impl Entry {
     }
 }
 
-/// See sock_diag(7). A kernel that lacks it gives the same error as for a connection that is gone.
+/// Asks the kernel through netlink; see sock_diag(7). A kernel without sock_diag gives the same error as for a connection that is gone.
 fn ask_kernel(port: u16, other_port: u16) -> nix::Result<Option<Entry>> {
     let address = [Ipv4Addr::LOCALHOST.octets(), [0; 4], [0; 4], [0; 4]].concat();
     let request = [
@@ -64,6 +64,7 @@ fn ask_kernel(port: u16, other_port: u16) -> nix::Result<Option<Entry>> {
     send(kernel.as_raw_fd(), &request.concat(), MsgFlags::empty())?;
     let mut reply = [0; QUEUES + 16];
     recv(kernel.as_raw_fd(), &mut reply, MsgFlags::MSG_DONTWAIT)?;
+    // Bytes 4 and 5 are the type of the netlink message, and bytes 22 and 23 are the remote port of the socket.
     if reply[4..6] != SOCK_DIAG_BY_FAMILY.to_ne_bytes() {
         return Err(Errno::ENOENT);
     }
@@ -73,7 +74,7 @@ fn ask_kernel(port: u16, other_port: u16) -> nix::Result<Option<Entry>> {
     Ok(is_connection.then(|| Entry::new([0, 1, 2, 3].map(|it| u32::from_ne_bytes(words[it])))))
 }
 
-/// Far slower, because it lists all connections of the machine.
+/// The fallback that reads `/proc/net`. It is far slower, because it lists all connections of the machine.
 fn read_proc(port: u16, other_port: u16) -> Option<Entry> {
     let host = u32::from_ne_bytes(Ipv4Addr::LOCALHOST.octets());
     let [own, other] = [port, other_port].map(|it| format!("{host:08X}:{it:04X}"));
@@ -84,6 +85,7 @@ fn read_proc(port: u16, other_port: u16) -> Option<Entry> {
         let mut rows = table
             .lines()
             .map(|it| Vec::from_iter(it.split_whitespace()));
+        // The columns are the local address (1), the remote address (2), the two queues (4), the user (7) and the inode (9).
         let row =
             rows.find(|it| it.len() > 9 && it[1].ends_with(&own) && it[2].ends_with(&other))?;
         let (unacknowledged, unread) = row[4].split_once(':')?;

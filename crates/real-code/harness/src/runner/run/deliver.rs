@@ -1,4 +1,11 @@
-//! Passes messages through the proxy.
+//! Passes messages through the proxy, which stands between the workers and the servers and delivers one message at a time.
+//!
+//! A *worker* is a process under test. A *node* is a server. A process is *at rest* when it can do nothing more until it gets input or
+//! the virtual clock moves. To *settle* a process is to wait until it is at rest. A worker *yields* if the schedule lets the other
+//! workers' requests go first.
+//!
+//! Each worker's requests are *numbered* from 1, and a schedule names the request at which a fault happens by that number. Requests
+//! that only set up a connection get no number. A parameter named `index` is a position in `Run::connections`.
 
 use super::{Driver, Run};
 use crate::error::Result;
@@ -12,12 +19,12 @@ use crate::server::node::STORE;
 /// A request whose reply has not been read.
 pub(crate) struct Sent {
     delivery: Delivery,
-    /// The length of the replica's backlog before it.
+    /// How many bytes the replica had not yet received before this request was sent.
     backlog: usize,
 }
 
 impl<D: Driver> Run<'_, D> {
-    /// Passes on one reply, closing or request. Returns false if none can pass.
+    /// Passes on one reply, one closing of a connection or one request, in this order of preference. Returns false if nothing can pass.
     pub(super) fn deliver(&mut self) -> Result<bool> {
         let faults = &self.faults;
         let has_reply = |it: &&mut Connection| !it.reply.is_empty() && !faults.holds_reply(it);
@@ -39,16 +46,19 @@ impl<D: Driver> Run<'_, D> {
         self.deliver_request(false)
     }
 
-    /// Passes on a request of a worker that has yielded, or of one that has not. Returns false if there is none.
+    /// Passes on one request. `has_yielded` selects either the workers that have yielded or the other workers. Returns false if none of
+    /// the selected workers has a request that can pass.
     pub(super) fn deliver_request(&mut self, has_yielded: bool) -> Result<bool> {
         let connections = self.connections.iter().enumerate();
         let ready = connections.filter_map(|(index, it)| {
             let order = it.requests.front()?.order;
             let rank = self.yielded.iter().position(|worker| *worker == it.worker);
+            // A worker that has sent `BURST` requests without any time passing must wait, or it would keep the clock from moving.
             let is_held =
                 self.faults.holds_request(it) || self.traffic[it.worker].must_wait(D::BURST);
             (!is_held && rank.is_some() == has_yielded).then_some((rank, order, index))
         });
+        // The worker that yielded first goes first, and then the oldest request.
         let Some((.., index)) = ready.min() else {
             return Ok(false);
         };
@@ -126,7 +136,7 @@ impl<D: Driver> Run<'_, D> {
         let Some(request) = connection.requests.pop_front() else {
             return Ok(());
         };
-        // Otherwise the harness's own question could overtake a request on a connection that is not yet accepted.
+        // Let the server accept a new connection first. Otherwise a query by the harness itself could overtake the request.
         let is_new = connection.connect(server);
         if is_new.map_err(|why| server.error(&format!("the server no longer listens: {why}")))? {
             server.settle()?;
@@ -136,7 +146,7 @@ impl<D: Driver> Run<'_, D> {
         self.observe_effects(node, Origin::Worker { worker, sent })
     }
 
-    /// Passes a request to its server, and waits until that is at rest.
+    /// Passes a request to its server, and waits until the server is at rest.
     pub(crate) fn send(&mut self, index: usize, request: &Request) -> Result<Sent> {
         let connection = &mut self.connections[index];
         let server = &mut self.lane.nodes[connection.node];
@@ -166,7 +176,8 @@ impl<D: Driver> Run<'_, D> {
         Ok(reply.unwrap_or_default())
     }
 
-    /// The place of a request that has a number, and no step yet.
+    /// Describes a request as a place where the search can add a fault. Call this before the request's step is recorded. Returns `None`
+    /// if the request has no number.
     pub(crate) fn fault_point(&self, index: usize, request: &Request) -> Option<FaultPoint> {
         let Connection { worker, node, .. } = self.connections[index];
         Some(FaultPoint {

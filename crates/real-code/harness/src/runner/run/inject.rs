@@ -1,4 +1,9 @@
-//! Applies the faults of the schedule.
+//! Applies the faults of the schedule, each at the request that it names.
+//!
+//! A *schedule* says which work and which faults one run has. A *worker* is a process under test. A *node* is a server. Node `STORE`
+//! has the protected data, and the lock servers start at `PRIMARY`. The *horizon* is the time at which the run ends unless more
+//! happens. An *instant* is all that happens at one value of the virtual clock. A worker *yields* if the schedule lets the other
+//! workers' requests go first. A parameter named `index` is a position in `Run::connections`.
 
 use super::{Driver, Run};
 use crate::error::Result;
@@ -24,10 +29,11 @@ impl<D: Driver> Run<'_, D> {
         Ok(())
     }
 
-    /// What decides which faults can happen at a request of a connection.
+    /// Collects the facts that decide which kinds of fault can happen at a request of a connection.
     pub(super) fn conditions(&self, index: usize, request: &Request) -> Conditions {
         let Connection { worker, node, .. } = self.connections[index];
         let (record, conduct) = (&self.record, &self.record.workers[worker]);
+        // A worker can be told to shut down while it holds the lock, or to cancel while it acquires the lock, if it has opted in.
         let command = if record.is_holding(worker) {
             conduct.consents.get(&Kind::Shutdown).copied()
         } else {
@@ -57,6 +63,7 @@ impl<D: Driver> Run<'_, D> {
         self.record.apply(fault, impact.node, duration.unwrap_or(0));
         let server = self.server_name(lock_node);
         let mut beginning = Beginning::of(fault, &server, impact.is_total);
+        // First decide what happens to the request itself. With the first two groups of faults, the server still executes it.
         match kind {
             Kind::PauseReply
             | Kind::DelayReply
@@ -75,6 +82,7 @@ impl<D: Driver> Run<'_, D> {
         }
         self.record.begin(beginning);
         self.faults.begin(fault, id, impact, &self.record);
+        // An isolation never ends, so the run does not wait for its end.
         self.extend_horizon(duration.filter(|_| kind != Kind::Isolate).unwrap_or(0));
         if !kind.is_lag() {
             D::inject(self, fault)?;
@@ -126,6 +134,7 @@ impl<D: Driver> Run<'_, D> {
                 self.lane.nodes[lock_node].set_lag(true);
                 Ok(())
             }
+            // The argument 0 is a dummy lease, because only the kind of the fault matters here.
             _ if kind.clock_shift(0).is_some() => self.shift_clock(fault, lock_node),
             _ => Ok(()),
         }
@@ -156,7 +165,7 @@ impl<D: Driver> Run<'_, D> {
         self.close(is_broken, Origin::Disconnection)
     }
 
-    /// Returns false if the server answers all the same.
+    /// Lets the server execute a request, but holds back its commit. Returns false if the server answers nevertheless.
     fn forward_without_commit(&mut self, index: usize) -> Result<bool> {
         let connection = &mut self.connections[index];
         let Connection { worker, node, .. } = *connection;

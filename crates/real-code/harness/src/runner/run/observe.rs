@@ -1,4 +1,9 @@
 //! Waits for a worker or a server after a step, and records what it has done.
+//!
+//! A *worker* is a process under test. A *node* is a server. A process is *at rest* when it can do nothing more until it gets input or
+//! the virtual clock moves. To *settle* a process is to wait until it is at rest. A node's *host* is the server process behind it: the
+//! data store and the first lock server can be two nodes with one host. An `Origin` says what has caused the changes to a server's
+//! keys.
 
 use fencepost_document::collections::OrderBy;
 
@@ -10,8 +15,9 @@ use crate::runner::record::Origin;
 use crate::server::node::STORE;
 
 impl<D: Driver> Run<'_, D> {
-    /// Waits for a worker, and takes in its lines, its end, its new connections and its requests.
+    /// Waits for a worker, and records its output lines, its exit, its new connections and its requests.
     pub(crate) fn observe_worker(&mut self, worker: usize) -> Result<()> {
+        // A large message passes in several parts, and the worker must come to rest after each part.
         let mut is_streaming = true;
         while std::mem::take(&mut is_streaming) {
             self.lane.workers[worker].settle()?;
@@ -70,13 +76,13 @@ impl<D: Driver> Run<'_, D> {
         }
     }
 
-    /// Waits for a server that has no new request, and takes in what it has done.
+    /// Waits for a server that has no new request, and records what it has done.
     pub(crate) fn observe_node(&mut self, node: usize, origin: Origin) -> Result<()> {
         self.lane.nodes[node].settle()?;
         self.observe_effects(node, origin)
     }
 
-    /// Takes in the changes to a server's keys, and the messages that answer no request of this step.
+    /// Records the changes to a server's keys, and the messages that answer no request of this step.
     pub(super) fn observe_effects(&mut self, node: usize, origin: Origin) -> Result<()> {
         self.transfer_with_server(node)?;
         let (nodes, mut replies, mut waiting) = (&self.lane.nodes, Vec::new(), Vec::new());

@@ -1,4 +1,9 @@
-//! Ends the waits that are due, and moves the clock.
+//! Ends the waits that are due, and moves the virtual clock.
+//!
+//! Time passes only when no message can be delivered and no timer is due. The clock then jumps to the next deadline. An *instant* is
+//! all that happens at one value of the virtual clock. The *horizon* is the time at which the run ends unless more happens. A *worker*
+//! is a process under test. A *node* is a server. A server *without timers*, such as Redis, does not show the harness when it will next
+//! act.
 
 use super::{Driver, Run};
 use crate::error::Result;
@@ -26,7 +31,7 @@ impl<D: Driver> Run<'_, D> {
         Ok(())
     }
 
-    /// Ends one wait that is due, or else starts a worker that is. Returns false if there is none.
+    /// Ends one wait that is due, or else starts a worker whose start is due. Returns false if nothing is due.
     pub(super) fn expire_timer(&mut self) -> Result<bool> {
         for node in self.lane.nodes.hosts() {
             if self.lane.nodes[node].expire_due_timers()? {
@@ -50,8 +55,8 @@ impl<D: Driver> Run<'_, D> {
         }
     }
 
-    /// The server without timers that owes a connection an answer, and when to ask it. That is at `poll` if no timeout
-    /// says when, as during `CLIENT PAUSE`.
+    /// If a server without timers owes this connection a response, returns that server and the time at which to look at it again. The
+    /// time is `poll` if no timeout says when the response comes, as during `CLIENT PAUSE`.
     fn end_of_silence(&self, connection: &Connection, poll: Millis) -> Option<(usize, Millis)> {
         let host = self.lane.nodes.host(connection.node);
         let (server, blocking) = (&self.lane.nodes[host], &connection.blocking);
@@ -74,9 +79,11 @@ impl<D: Driver> Run<'_, D> {
             return Ok(false);
         }
         let nodes = &self.lane.nodes;
+        // Where no deadline is known, the run looks again after a twentieth of a lease.
         let poll = now + self.lane.settings.lease / 20;
         let silences = self.connections.iter();
         let silences = Vec::from_iter(silences.filter_map(|it| self.end_of_silence(it, poll)));
+        // A worker that polls without sleeping is held back after `BURST` requests, and may continue once the clock has moved.
         let must_poll = self.traffic.iter().any(|it| it.must_wait(D::BURST));
         let timers = self
             .running_workers()

@@ -12,14 +12,14 @@ const LONGEST_TEXT: usize = 100;
 const SEARCHED_BYTES: usize = 64 << 10;
 /// Shorter runs of printable bytes are mostly parts of binary numbers.
 const SHORTEST_RUN: usize = 3;
-/// Times and checksums hardly ever have so many in a row.
+/// The length from which a run of printable bytes counts as text. Times and checksums hardly ever have so many in a row.
 const LONG_RUN: usize = 8;
 
 const SQL_VERBS: [&str; 7] = [
     "select", "insert", "update", "delete", "replace", "with", "create",
 ];
 
-/// The text within the bytes that is not there by chance.
+/// Extracts the runs of printable bytes that are too long to be there by chance.
 pub(crate) fn long_runs(bytes: &[u8]) -> String {
     let runs = bytes.split(|it| !it.is_ascii_graphic() && *it != b' ');
     let runs = runs
@@ -57,7 +57,8 @@ fn printable_within(bytes: &[u8], longest: usize) -> String {
     }
 }
 
-/// Ids and times make the bytes of each poll differ, so repetitions are recognised by their length.
+/// The codec for an unknown binary protocol. Ids and times make the bytes of each poll differ, so repetitions are recognised by their
+/// length.
 pub(crate) struct Bytes;
 
 impl Codec for Bytes {

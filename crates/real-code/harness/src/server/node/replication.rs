@@ -1,4 +1,7 @@
-//! The replicas of a primary. Their connections to it lead through the harness, which can hold them back.
+//! Runs the replicas of a primary server. Their connections to the primary lead through the harness, which can hold the traffic back to
+//! simulate replication lag.
+//!
+//! A *node* is a server process on the test's virtual clock. The *backlog* is the traffic that the first replica has not yet received.
 
 use std::io::Write;
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
@@ -17,7 +20,7 @@ use crate::time::Millis;
 /// The period of the background tasks that finish a synchronisation of Redis.
 const TICK: Millis = 100;
 
-/// One end of a relayed connection, and what it has yet to be sent.
+/// One end of a relayed connection, with the bytes that have yet to be sent to it.
 struct End {
     peer: Peer,
     unsent: Vec<u8>,
@@ -42,7 +45,7 @@ impl End {
 pub(super) struct Replica {
     node: Node,
     listener: TcpListener,
-    /// The replica's end, and the primary's.
+    /// The relayed connection, if there is one. Index 0 is the replica's end, and index 1 is the primary's end.
     link: Option<[End; 2]>,
     is_lagging: bool,
 }
@@ -73,6 +76,7 @@ impl Replica {
         };
         primary.unsent.extend(replica.peer.receive());
         replica.unsent.extend(primary.peer.receive());
+        // The operator `|` does not short-circuit, so both directions are flushed.
         let has_sent = primary.flush() | (!self.is_lagging && replica.flush());
         self.link
             .take_if(|ends| ends.iter().any(|it| it.peer.has_closed));
@@ -94,7 +98,7 @@ impl Node {
         self.replicas.iter_mut().map(|it| &mut it.node)
     }
 
-    /// The latest time among its own clock and those of its replicas.
+    /// The latest time among the clocks of this node and its replicas.
     pub(crate) fn latest_time(&self) -> Millis {
         self.replicas
             .iter()
@@ -119,7 +123,7 @@ impl Node {
         link.map_or(&[], |it| &it[0].unsent)
     }
 
-    /// Whether the backlog has a write after its first bytes.
+    /// Whether the backlog has a write after its first `length` bytes.
     pub(crate) fn has_backlog_after(&mut self, length: usize) -> Result<bool> {
         let added = self.backlog().get(length..).unwrap_or_default().to_vec();
         Ok(!added.is_empty() && self.replication()?.has_write(&added))
@@ -184,6 +188,7 @@ impl Node {
         self.wait()
     }
 
+    /// Lets the servers run their background tasks until `is_done` holds. `complaint` is the error if that takes too much real time.
     fn repeat_until(
         &mut self,
         complaint: &str,
@@ -209,7 +214,7 @@ impl Node {
         }
     }
 
-    /// Moves only the monotonic clock, so that no lease gets shorter.
+    /// Lets the server run its periodic tasks once. Only the monotonic clock moves, so that no lease gets shorter.
     fn run_background_tasks(&mut self) -> Result<()> {
         self.catch_up()?;
         self.lead += TICK.cast_signed();

@@ -1,7 +1,11 @@
 //! Orders the requests that wait inside PostgreSQL, which has a process for each session.
 //!
-//! A commit wakes all who wait for its rows, and the kernel would decide which of them gets the row next. Two races remain:
-//! that of a lone waiter with the request that wakes it, and that of two waiters which a third one wakes.
+//! A commit wakes all sessions that wait for its rows, and the kernel would decide which of them gets the row next. To make runs
+//! repeatable, the harness stops the waiting processes with a signal, and lets them continue one at a time.
+//!
+//! Two races remain. A single waiter can race with the request that wakes it, and two waiters can race if a third waiter wakes them.
+//!
+//! A process is *at rest* when it can do nothing more until it gets input or the virtual clock moves. `Node::wait` waits for that.
 
 use fencepost_clock::Process;
 use fencepost_clock::quiescence::Tree;
@@ -29,7 +33,7 @@ impl Stopped {
 
 impl Drop for Stopped {
     fn drop(&mut self) {
-        // This fails only if it has been killed.
+        // This fails only if the process has been killed.
         let _ = kill(self.0, Signal::SIGCONT);
     }
 }
@@ -50,14 +54,14 @@ impl Node {
         self.wait()
     }
 
-    /// The sessions of the server, which must be at rest.
+    /// The sessions that wait for what `wait` names. The server must be at rest.
     pub(crate) fn sessions(&mut self, wait: SessionWait) -> Result<Vec<Session>> {
         let sessions = self.ask(|service, _| service.sessions(wait))?;
         self.wait().map(|()| sessions)
     }
 
-    /// Returns once the server shows no waiting commit but the delayed one. The setting that exempts the others does not
-    /// reach a session that has its own, or whose statement had begun.
+    /// Completes every waiting commit except the commit that a fault delays. This is needed because the setting that exempts the other
+    /// commits does not reach a session that has its own setting, or whose statement had already begun.
     pub(super) fn complete_other_commits(&mut self) -> Result<()> {
         let Commits::OneWaits(delayed) = self.commits else {
             return Ok(());
@@ -73,8 +77,8 @@ impl Node {
         Err(self.error(&format!("one request commits more than {MOST_COMMITS} times while another commit is delayed. Give the program less data")))
     }
 
-    /// Takes a step that may unblock [waiting sessions](Node::waiting). They go on one at a time, each once the server is
-    /// at rest. The caller must wait for the last one.
+    /// Takes a step that may unblock [waiting sessions](Node::waiting). They continue one at a time, each once the server is at rest.
+    /// The caller must wait for the last session.
     pub(crate) fn unblock_in_order<T>(
         &mut self,
         step: impl FnOnce(&mut Node) -> Result<T>,
@@ -90,14 +94,14 @@ impl Node {
     }
 
     fn stop_waiting_sessions(&self) -> Result<Vec<Stopped>> {
-        // A server without timers is never waited for, and the tracer takes SIGSTOP for its own.
+        // The harness never waits for a server without timers, and the tracer would mistake SIGSTOP for its own signal.
         if self.waiting.len() < 2
             || !self.profile.has_timers
             || matches!(self.process, Some(Process::Traced(_)))
         {
             return Ok(Vec::new());
         }
-        // On other servers, the number of a session is no process id.
+        // On servers other than PostgreSQL, the number of a session is not a process id.
         let processes = Tree::of(self.process_id()?).processes;
         let ids = self.waiting.iter().filter_map(|it| (*it).try_into().ok());
         let sessions = ids.map(Pid::from_raw).filter(|it| processes.contains(it));

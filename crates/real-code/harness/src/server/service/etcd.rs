@@ -1,4 +1,9 @@
-//! etcd. A key with a lease belongs to the worker that attached it, and a prefix of such keys to that of the oldest.
+//! Starts etcd, and reads its keys.
+//!
+//! The harness sees the state of every kind of server as a map of `Keys`, from which it learns who owns the lock. A key with a lease
+//! belongs to the worker that attached the lease. Clients queue for a lock by creating such keys under one prefix, so the map also has
+//! an entry `prefix/*`, which belongs to the owner of the oldest key. A *term* is the time for which a lease was granted. The *mirror*
+//! is the harness's copy of etcd's keys.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
@@ -22,7 +27,7 @@ pub(super) const PROFILE: Profile = Profile {
     ready: "serving client traffic",
     stop_signal: Signal::SIGKILL,
     has_timers: true,
-    // It elects itself after one to two timeouts, and then adds one to each lease, so a restart shortens none.
+    // etcd elects itself after one to two timeouts. It then adds one timeout to each lease, so a restart shortens no lease.
     start: Start::Traced(2 * ELECTION_TIMEOUT),
     create: |_, _| Ok(Box::<Etcd>::default()),
     codec: || Box::<codec::Etcd>::default(),
@@ -30,7 +35,7 @@ pub(super) const PROFILE: Profile = Profile {
 
 /// The period of the loop that serves watches from an earlier revision.
 const TICK: Millis = 100;
-/// Short enough to allow leases of one second.
+/// The election timeout is short enough to allow leases of one second.
 const ELECTION_TIMEOUT: Millis = 300;
 /// Longer than any test, because the [`Mirror`] answers no ping. With 0, gRPC uses its default of two hours.
 const PING_INTERVAL: &str = "87600h";
@@ -53,7 +58,9 @@ pub(super) fn command(port: u16, peer_port: u16) -> Result<Command> {
 #[derive(Default)]
 struct Etcd {
     mirror: Option<Mirror>,
+    /// The term of each lease that has been seen, so that etcd is asked for it only once.
     terms: HashMap<Session, Millis>,
+    /// Whether the last call of `keys` has sent etcd a request.
     has_asked: bool,
 }
 
@@ -77,6 +84,7 @@ impl Service for Etcd {
 
     fn delete(&mut self, name: &[u8], key: &Key) -> Result<()> {
         let mirror = connected(&mut self.mirror)?;
+        // To delete an entry `prefix/*` is to delete the oldest key of its queue, which is the holder's key.
         let prefix = name.strip_suffix(b"*").filter(|_| key.is_collection);
         let queue = mirror
             .items()?
@@ -103,7 +111,8 @@ impl Service for Etcd {
                 ..Key::default()
             };
             if item.lease != 0 {
-                // Clients may choose the id of a lease, and so use one after another.
+                // Clients may choose the id of a lease, and so several can use the same id in turn. The key's revision distinguishes
+                // them.
                 let session = item.lease ^ item.created.rotate_left(32);
                 if let Entry::Vacant(term) = self.terms.entry(session) {
                     term.insert(mirror.term(item.lease)?);

@@ -31,6 +31,7 @@ impl Mirror {
             watch: Client::connect(port)?,
             items: Items::new(),
         };
+        // In etcd's API, a range from the byte 0 to the byte 0 means all keys.
         let everything = Range {
             key: vec![0],
             end: vec![0],
@@ -59,7 +60,7 @@ impl Mirror {
             .map_err(failure)
     }
 
-    /// The keys of a server that is at rest.
+    /// Applies the changes that the watch has reported, and returns the keys. The server must have finished its pending work.
     pub(super) fn items(&mut self) -> Result<&Items> {
         for answer in self.watch.poll::<Changes>().map_err(failure)? {
             if answer.is_cancelled {
@@ -109,7 +110,7 @@ impl Mirror {
         leases.ids.iter().try_for_each(|it| self.revoke(it))
     }
 
-    /// The lease may have expired since it was listed.
+    /// Revokes a lease. A missing lease is not an error, because the lease may have expired since it was listed.
     pub(in crate::server) fn revoke(&mut self, lease: &LeaseNumber) -> Result<()> {
         match self.call("Lease/LeaseRevoke", lease) {
             Err(Error::Failed(message)) if message.ends_with(NO_SUCH_LEASE) => Ok(()),

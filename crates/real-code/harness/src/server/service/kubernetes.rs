@@ -1,6 +1,9 @@
-//! The API server of Kubernetes. A Lease belongs to the worker that wrote its holder.
+//! Starts the API server of Kubernetes, and reads its Lease objects.
 //!
-//! It runs between its etcd, where the harness sees its objects, and `kubectl proxy`, which ends TLS.
+//! The harness sees the state of every kind of server as a map of `Keys`, from which it learns who owns the lock. Each Lease with a
+//! holder is one key, and belongs to the worker that wrote the holder's name.
+//!
+//! The API server runs between its etcd, where the harness sees its objects, and `kubectl proxy`, which terminates TLS.
 
 use std::path::Path;
 use std::process::Command;
@@ -25,6 +28,7 @@ pub(super) const PROFILE: Profile = Profile {
     ready: "Serving securely",
     stop_signal: Signal::SIGKILL,
     has_timers: true,
+    // The number is the virtual time, in milliseconds, that the server needs to start.
     start: Start::Traced(6000),
     create: |server, lease| {
         server.write_file("tokens", "fencepost,fencepost,1,system:masters\n")?;
@@ -36,7 +40,7 @@ pub(super) const PROFILE: Profile = Profile {
     codec: || Box::new(Http::new(API)),
 };
 
-/// Without the caches, controllers and API groups that would only add timers. It makes its own key.
+/// The options turn off the caches, controllers and API groups that would only add timers. The server generates its own key.
 const OPTIONS: &str = "--bind-address 127.0.0.1 --advertise-address 127.0.0.1 --external-hostname 127.0.0.1 --cert-dir . \
     --service-account-key-file apiserver.key --service-account-signing-key-file apiserver.key \
     --service-account-issuer fencepost --token-auth-file tokens --service-cluster-ip-range 10.0.0.0/24 \
@@ -51,11 +55,11 @@ struct Kubernetes {
     tick: Millis,
     etcd_port: u16,
     mirror: Option<Mirror>,
-    /// The objects that it had after its first start.
+    /// The objects that the server had after its first start. A reset keeps them.
     built_in: Items,
 }
 
-/// A Lease without a holder is no lock.
+/// Converts a Lease to a key. Returns `None` for a Lease without a holder, because nobody owns that lock.
 fn lease(json: &[u8]) -> Option<Key> {
     let spec = &serde_json::from_slice::<Value>(json).ok()?["spec"];
     let holder = spec["holderIdentity"]
@@ -75,7 +79,7 @@ fn lease(json: &[u8]) -> Option<Key> {
 }
 
 impl Service for Kubernetes {
-    /// One shell starts all three, so that they share a clock and come to rest together.
+    /// One shell starts etcd, the proxy and the API server, so that they share a clock and the harness can wait for them together.
     fn command(&mut self, _: &Server, port: u16) -> Result<Command> {
         let [etcd_port, peer_port, secure_port] = free_ports()?;
         self.etcd_port = etcd_port;

@@ -2,6 +2,9 @@
 //!
 //! The system catalogues cannot be compared between runs, because their objects get other OIDs each time. Their version
 //! therefore only shows whether a run has changed the schema that it began with.
+//!
+//! *Hidden state* is anything that a request can observe and that this comparison does not cover, such as statistics. A *digest* is a
+//! hash. In the queries, 16384 is the first OID that PostgreSQL gives to a user's objects.
 
 use std::sync::LazyLock;
 
@@ -10,6 +13,7 @@ use regex::bytes::Regex;
 use super::StoredState;
 use crate::error::Result;
 
+/// The result of a query: a list of rows, each of which is a list of values in bytes.
 pub(super) type Rows = Vec<Vec<Vec<u8>>>;
 
 /// Runs a query, and returns `None` if the server answers with an error.
@@ -60,7 +64,8 @@ pub(super) struct StateReader {
     has_prepared: bool,
     /// The last state, until the server gets another request.
     pub(super) last: Option<StoredState>,
-    /// The last version of the schema, and the state of the transactions then. Every change of the schema changes that state.
+    /// The state of the transactions when the schema's version was last read, and that version. Every change of the schema changes the
+    /// state of the transactions, so the version is reused while that state stays the same.
     version: Option<(Rows, Vec<u8>)>,
     pub(super) has_used_hidden_state: bool,
 }
@@ -83,6 +88,7 @@ impl StateReader {
         self.has_used_hidden_state |= HIDDEN_STATE.is_match(request);
     }
 
+    /// Reads the state. Returns `None` if the state cannot be read completely.
     pub(super) fn read(&mut self, query: Query<'_>) -> Result<Option<StoredState>> {
         if let Some(transactions) = query(TRANSACTIONS)?.filter(|it| !it.is_empty())
             && let Some(schema_version) = self.schema_version(transactions, query)?

@@ -1,4 +1,7 @@
 //! An HTTP server that answers 200, and writes each request to a file. It runs inside the harness.
+//!
+//! It stands in for an external service, such as a mail API, that an application under test calls. The user's checks read the file
+//! after a run, for example to count the calls.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -51,7 +54,7 @@ const API: Api = Api {
 struct Recorder {
     log: PathBuf,
     listener: Option<TcpListener>,
-    /// Each with the start of its next request.
+    /// Each client's socket, with the bytes of its next request that have arrived so far.
     clients: Vec<(Peer, Vec<u8>)>,
 }
 
@@ -74,7 +77,8 @@ fn decompressed(request: &Request<'_>) -> Option<Vec<u8>> {
     result.ok().map(|_| body)
 }
 
-/// Without `Host`, whose port differs between copies, equal requests have equal lines.
+/// Formats a request as one line of JSON. `Host` is left out, because its port differs between the instances of the application, and
+/// equal requests must have equal lines.
 fn log_line(request: &Request<'_>) -> String {
     let mut headers = BTreeMap::<_, String>::new();
     for header in &request.headers {
@@ -86,7 +90,7 @@ fn log_line(request: &Request<'_>) -> String {
     }
     headers.remove("host");
     let body = text(decompressed(request).as_ref().unwrap_or(&request.body));
-    // In alphabetical order.
+    // The fields are inserted in alphabetical order.
     let mut line = serde_json::Map::new();
     let is_exact = body.as_bytes() == request.body;
     line.insert("body".into(), body.into());
@@ -153,6 +157,7 @@ impl Service for Recorder {
         Ok(fs::write(&self.log, "")?)
     }
 
+    /// The recorder has no keys and no thread of its own. It serves its clients here, whenever the harness looks at its state.
     fn keys(&mut self, _: Millis) -> Result<Keys> {
         while let Ok((stream, _)) = connected(&mut self.listener)?.accept() {
             self.clients.push((Peer::new(stream)?, Vec::new()));

@@ -1,4 +1,5 @@
-//! The harness's own requests to S3.
+//! A minimal S3 client for the harness's own requests to MinIO, the S3 server that tests use. Only the requests that create the bucket
+//! are signed.
 
 use std::io::{Read, Write};
 
@@ -15,7 +16,7 @@ pub(super) const BUCKET: &str = "fencepost";
 /// Both the id and the secret of the only access key.
 pub(super) const CREDENTIAL: &str = "fencepost";
 pub(super) const REGION: &str = "us-east-1";
-/// The origin of the virtual wall clock.
+/// The time at which the virtual wall clock starts. Signatures use it as the time of the request.
 const TIME: &str = "20270115T080000Z";
 
 fn send(port: u16, method: &str, target: &str, headers: &str, body: &str) -> Result<Response> {

@@ -1,4 +1,8 @@
-//! ZooKeeper. An ephemeral node belongs to its session, and a parent of sequential nodes to that of the first.
+//! Starts ZooKeeper, and reads its tree of nodes through a minimal client.
+//!
+//! The harness sees the state of every kind of server as a map of `Keys`, from which it learns who owns the lock. An ephemeral node
+//! belongs to its session. Clients queue for a lock by creating ephemeral sequential nodes under one parent. These appear as the single
+//! key `parent/*`, which belongs to the session of the first node in the queue.
 
 use std::io::{self, Read, Write};
 use std::net::TcpStream;
@@ -40,7 +44,7 @@ struct Zookeeper {
     stream: Option<TcpStream>,
     /// The server's last transaction, as of its last reply.
     transaction: i64,
-    /// The keys as of a transaction.
+    /// The id of a transaction, and the keys as of that transaction. The tree is read again only after a further transaction.
     snapshot: (i64, Keys),
 }
 
@@ -92,6 +96,7 @@ impl Zookeeper {
     /// The paths below `parent`, each after its descendants, and sequential ones in their order.
     fn descendants(&mut self, parent: &[u8]) -> Result<Vec<Vec<u8>>> {
         let path = if parent.is_empty() { b"/" } else { parent };
+        // The final byte 0 means that the request sets no watch.
         let reply = self.request(GET_CHILDREN, &[&sized(path), &[0]])?;
         let mut paths = Vec::new();
         // The node may have ended with its session since it was listed.
@@ -165,7 +170,7 @@ impl Service for Zookeeper {
         self.open_session()
     }
 
-    /// Far faster than starting another JVM.
+    /// Deletes all nodes, which is far faster than starting another JVM.
     fn reset(&mut self) -> Result<()> {
         // With a long lease, the time between two runs can end even the harness's session.
         if self.request(PING, &[]).is_err() {
@@ -192,6 +197,7 @@ impl Service for Zookeeper {
     }
 
     fn keys(&mut self, _: Millis) -> Result<Keys> {
+        // The reply to the ping updates `self.transaction`.
         self.request(PING, &[])?;
         if self.transaction != self.snapshot.0 {
             self.snapshot = (self.transaction, self.read_tree()?);

@@ -1,4 +1,11 @@
-//! The runs without faults that make a pass mean something: no copy, one copy, and all of them.
+//! Calibrates the test of an application with runs that have no faults: first without any copy, then with one copy, and then with all.
+//!
+//! These runs make sure that a pass means something: some check must fail before the program has run, and each copy must be able to
+//! make all checks pass. They also measure the `Baseline`, which includes the time that the work takes.
+//!
+//! A *copy* is one running instance of the application under test, and a *lone* copy runs without the other copies. A *check* is the
+//! user's query or command that examines the data after a run. The *period* is how often the program looks for work. A *lane* is the
+//! set of servers and processes that one thread of the test uses. Its *spares* are further lanes with their own servers.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +28,7 @@ use crate::schedule::Schedule;
 use crate::server::ending;
 use crate::time::{Millis, shown_duration};
 
-/// Without `recovery`, a lone copy gets so many times a lease and a period to pass the checks.
+/// If `recovery` is not stated, a lone copy must pass the checks within this many cycles. A cycle is one lease plus one period.
 const MOST_CYCLES: Millis = 8;
 
 struct LoneRun {
@@ -77,7 +84,7 @@ impl LoneRun {
     }
 }
 
-/// Returns the test with what it has learnt.
+/// Runs the calibration, and returns the test with the measurements filled in.
 pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<ApplicationTest> {
     let failing_at_first = failing_after_setup(test, lane)?;
     let (work, first) = time_work(test, lane)?;
@@ -87,6 +94,7 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Appli
     };
     let test = &test.with_late_imports(lane, timing_of_work(&test, work), &first.record)?;
     let application = test.application;
+    // To take over, a rival must wait for the lease to expire and for its next period, and must then do the work.
     let takeover = application.lease + application.every + work;
     let recovery = test.options.stated_recovery().unwrap_or(takeover);
     let mut baseline = Baseline {
@@ -129,9 +137,10 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Appli
         shown_duration(work)
     );
     let all = Schedule::of_copies(copies);
+    // `Some(0)` runs only copy A. `records` gets one lone run for each copy.
     let mut records = vec![test.run_copies(lane, &all, longest, Some(0))?];
     require_request(lane, 0, &records[0])?;
-    // On other servers, so that their requests share no port or path with A's.
+    // The other copies run on other servers, so that their requests share no port or path with A's requests.
     lane.with_spares(copies - 1, |_, spares| {
         (1..).zip(spares).try_for_each(|(copy, spare)| {
             let run = LoneRun::of(test, spare, copy, longest)?;
@@ -184,6 +193,7 @@ fn require_request(lane: &Lane, copy: usize, record: &Record) -> Result<()> {
     }
 }
 
+/// Runs `setup` and then the checks, without any copy. Returns the checks that fail, each with what it has seen.
 fn failing_after_setup(
     test: &ApplicationTest,
     lane: &mut Lane,
@@ -206,7 +216,7 @@ fn timing_of_work(test: &ApplicationTest, work: Millis) -> Timing {
     }
 }
 
-/// Doubles the length of a lone run, from one period, until all checks pass.
+/// Doubles the length of a lone run, starting from one period, until all checks pass. Returns that length and the run.
 fn time_work(test: &ApplicationTest, lane: &mut Lane) -> Result<(Millis, LoneRun)> {
     let application = test.application;
     let limit = test

@@ -1,4 +1,9 @@
-//! Runs the checks and other commands. A command takes the place of copy A, on the virtual clock and under the guard.
+//! Runs the checks of an application, and its `setup` command. A *check* is the user's query or command that examines the data after a
+//! run.
+//!
+//! A *copy* is one running instance of the application under test. A command takes the place of copy A. It runs on the virtual clock
+//! and under the *guard*, which rejects connections to addresses outside the test. A *lane* is the set of servers and processes that
+//! one thread of the test uses. *Targets* are the keys and tables that requests name.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +28,7 @@ use crate::time::Millis;
 
 /// The virtual time that a command may take.
 const TIME_LIMIT: Millis = 600_000;
-/// From this exit code on, a shell says that it could not run a program, or that a signal has killed one.
+/// From this exit code on, a shell says that it could not run a program, or that a signal has killed the program.
 const CANNOT_RUN: i32 = 126;
 
 /// A command that has run to its end.
@@ -38,7 +43,7 @@ pub(super) struct Finished {
     pub(super) output: String,
     targets: Targets,
     pub(super) calls: Vec<Call>,
-    /// Empty unless they were logged.
+    /// The files that the command has used. The set is empty unless uses of files were logged.
     pub(super) file_uses: BTreeSet<FileUse>,
 }
 
@@ -46,9 +51,9 @@ pub(super) struct CheckResult {
     pub(super) check: &'static Check,
     pub(super) has_passed: bool,
     pub(super) seen: String,
-    /// What it has read.
+    /// The keys and tables that the check has read.
     pub(super) targets: Targets,
-    /// Empty unless they were logged.
+    /// The files that the check has used. The set is empty unless uses of files were logged.
     pub(super) file_uses: BTreeSet<FileUse>,
     /// A line of its standard error.
     error: Option<String>,
@@ -133,6 +138,7 @@ pub(super) fn run(
     let title = format!("the check `{}`", check.name);
     let mut finished = run_command(test, lane, test.command(lane, title, &check.run)?, now)?;
     for (node, server) in (PRIMARY..).zip(&test.application.servers) {
+        // A check that reads the HTTP recorder's log of requests depends on all data of that server, which no names stand for.
         if check.run.contains(&format!("{}_REQUESTS", server.prefix())) {
             finished.targets.add(node, []);
         }
@@ -210,7 +216,7 @@ impl CheckResult {
         }
     }
 
-    /// Refuses a pass that may mean nothing.
+    /// Returns an error if the check's pass may mean nothing.
     pub(super) fn require_evidence(&self, baseline: &Baseline) -> Result<()> {
         let can_fail = baseline.failing_at_first.contains_key(self.check);
         let doubt = match &self.error {

@@ -1,5 +1,9 @@
 //! Compares the writes of a failing run with the writes of runs that pass, and finds the first write that is extra, missing or
 //! different.
+//!
+//! A *copy* is one running instance of the application under test, and a *lone* copy runs without the other copies. A *check* is the
+//! user's query or command that examines the data after a run. The *kind* of a write is its server and its text without numbers and
+//! identifiers. A kind is *routine* if a lone copy keeps sending it after its work is done, like a heartbeat.
 
 use std::collections::{BTreeSet, HashMap};
 use std::hash::Hash;
@@ -28,7 +32,7 @@ pub(super) struct Finding<'a> {
     pub(super) sentence: String,
 }
 
-/// The writes that a check sees in a failing run and in passing ones.
+/// The writes that a check sees in a failing run and in passing runs.
 pub(super) struct Runs<'a> {
     pub(super) failing: Vec<&'a Write>,
     pub(super) passing: Vec<&'a Write>,
@@ -43,7 +47,7 @@ fn text(write: &Write) -> (usize, &str) {
     (write.point.node, &write.access.text)
 }
 
-/// The writes beyond as many as `others` has with the same key.
+/// Subtracts `others` from `writes` as multisets, comparing by `key`. The latest writes with each key remain.
 fn surplus<'a, K: Eq + Hash>(
     writes: &[&'a Write],
     others: &[&'a Write],
@@ -62,7 +66,8 @@ fn surplus<'a, K: Eq + Hash>(
 }
 
 impl<'a> Runs<'a> {
-    /// A write is not blamed for data that also lacks a write: it may be an attempt to recover.
+    /// Chooses the difference to report. A repeated write is not blamed if a write to the same data is also missing, because the
+    /// repetition may be an attempt to recover.
     pub(super) fn first_difference(&self, record: &Record) -> Option<Finding<'a>> {
         let (missing, changed) = (self.missing(), self.changed(record));
         // Two updates from the same read can have the same text. Neither is a repetition unless there are too many.
@@ -96,10 +101,12 @@ impl<'a> Runs<'a> {
         surplus(&self.failing, &allowed, key)
     }
 
-    /// A write that is one too many by its kind and by its text. The number of routine writes depends only on the length of a run.
+    /// Finds a write that is surplus both by its kind and by its text. Routine writes are ignored, because their number depends only on
+    /// the length of a run.
     fn unmatched(&self, by_kind: &[&'a Write], by_text: &[&'a Write]) -> Option<&'a Write> {
         let write = by_kind.iter().find(|it| !self.routine.contains(&it.kind))?;
         let alike = by_text.iter().copied().filter(|it| it.kind == write.kind);
+        // Prefer that same write, if it is also surplus by its text.
         alike.min_by_key(|it| !std::ptr::eq(*it, *write))
     }
 
@@ -167,6 +174,7 @@ impl<'a> Runs<'a> {
         let (difference, sequel) = match self.lost_update(record) {
             Some((steps, sentence)) => (Difference::LostUpdate(steps), sentence),
             None => {
+                // Ignore the writes whose text differs even between two lone runs.
                 lacking.retain(|write| self.other.iter().any(|it| text(it) == text(write)));
                 (Difference::Changed, String::new())
             }
@@ -185,7 +193,8 @@ impl<'a> Runs<'a> {
         })
     }
 
-    /// The first read whose key or table a rival writes before its own copy does. Returns that read, both writes, and a further sentence.
+    /// Finds a read-modify-write race: a copy reads a key or table, and a rival writes it before the copy does. Returns the read, the
+    /// rival's write and the copy's write, with a further sentence for the report.
     fn lost_update(&self, record: &Record) -> Option<([FaultPoint; 3], String)> {
         self.failing.iter().find_map(|&write| {
             let (targets, own) = (Targets::of_write(write), write.point);

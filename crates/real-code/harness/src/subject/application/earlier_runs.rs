@@ -2,6 +2,11 @@
 //!
 //! All lanes share this cache, so its contents depend on which lane is faster. No result does, because a record with an
 //! appended [`Segment`] leads to the same verdict and the same further schedules as that of a whole run.
+//!
+//! A *state* is a hash of the data and the files at a moment when the application has no process. A run that reaches a known state can
+//! append the rest of the earlier run, a *segment*, instead of executing it. The *record* is the log of everything that has happened in
+//! a run. A *lane* is the set of servers and processes that one thread of the test uses. A *copy* is one running instance of the
+//! application under test. A *check* is the user's query or command that examines the data after a run.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -19,7 +24,9 @@ const MOST_KEPT_REQUESTS: usize = 100_000;
 #[derive(Clone)]
 pub(super) struct Ending {
     pub(super) segment: Arc<Segment>,
+    /// The position in the earlier run at which it had this state.
     pub(super) from: Mark,
+    /// The copies that behave unusually at the end of the run and are known to recover, each with its number and its deviation.
     pub(super) recovering_copies: Vec<(usize, Deviation)>,
 }
 
@@ -30,14 +37,14 @@ pub(super) struct IdleProcess {
     pub(super) requests: u32,
     /// The nodes that it has sent anything to.
     pub(super) nodes: BTreeSet<usize>,
-    /// The digests of their data.
+    /// The hashes of the data on these nodes.
     pub(super) data: Vec<u64>,
 }
 
 #[derive(Default)]
 struct Cache {
     endings: HashMap<u64, Ending>,
-    /// By the digest of everything that a process depends on, apart from the data on the servers.
+    /// The key is the hash of everything that a process depends on, apart from the data on the servers.
     idle_processes: HashMap<u64, Vec<Arc<IdleProcess>>>,
     kept_requests: usize,
 }
@@ -85,6 +92,7 @@ impl EarlierRuns {
             let known = cache.endings.get(state);
             known.is_none_or(|it| it.recovering_copies.len() < record.recovering_copies.len())
         };
+        // Each entry of `record.states` has the hash of a state and its position in the record.
         let states = Vec::from_iter(record.states.iter().filter(|it| is_new(&it.0)));
         if states.is_empty() || cache.kept_requests > MOST_KEPT_REQUESTS {
             return;

@@ -1,4 +1,9 @@
 //! The processes of an application: their commands, their directories, and the variables by which they find their servers.
+//!
+//! A *copy* is one running instance of the application under test. A *check* is the user's query or command that examines the data
+//! after a run. A *lane* is the set of servers and processes that one thread of the test uses. A *node* is a server. The *guard*
+//! rejects connections to addresses outside the test. The *tracer* runs a process under ptrace. With `--fork`, a *fork server* imports
+//! a Python program once for all runs.
 
 use std::ffi::OsString;
 use std::fs;
@@ -24,11 +29,12 @@ use crate::server_kind::ServerKind;
 const HOST: &str = "127.0.0.1";
 pub(super) const PORT_ADVICE: &str =
     "Only the servers in `[servers]` can be reached, at the addresses in their variables.";
-/// Besides one for each copy, there are these directories: that of all processes, and that of `setup` and the checks.
+/// The directory that all processes share. Each copy also has its own directory.
 const SHARED: &str = "shared";
+/// The directory of `setup` and the checks.
 const COMMANDS: &str = "commands";
 
-/// The directory that has all of those.
+/// The parent of the shared directory, the commands' directory and the copies' directories.
 pub(super) fn all_files(lane: &Lane) -> PathBuf {
     lane.directory.path().join("files")
 }
@@ -48,7 +54,7 @@ pub(super) fn empty_directories(lane: &Lane) -> Result<()> {
     Ok(())
 }
 
-/// Lets a lane's processes see the shared files of another, until its directories are emptied.
+/// Lets the processes of `lane` see the shared files of `owner`, until the directories of `lane` are emptied.
 pub(super) fn share_files(lane: &Lane, owner: &Lane) -> Result<()> {
     fs::remove_dir_all(files(lane, SHARED))?;
     Ok(symlink(files(owner, SHARED), files(lane, SHARED))?)
@@ -140,7 +146,7 @@ fn url(kind: ServerKind, port: u16) -> String {
     }
 }
 
-/// For a process that reaches the nodes at `ports`, and has the directory of `owner`.
+/// The environment variables for a process that reaches the nodes at `ports`, and whose temporary directory is that of `owner`.
 fn variables(
     application: &Application,
     lane: &Lane,

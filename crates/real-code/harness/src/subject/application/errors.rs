@@ -1,4 +1,8 @@
-//! Finds the errors that a failing run has and the passing runs lack.
+//! Finds the errors that occur in a failing run of an application and not in its passing runs, so that the report can mention them.
+//!
+//! An error is a server's error reply, an unsuccessful exit or a printed message. A *copy* is one running instance of the application
+//! under test, and a *lone* copy runs without the other copies. A `Fact` is one observation for the report, with a sentence and a
+//! remark for the timeline.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,7 +18,7 @@ use crate::runner::record::{ErrorSource, Exchange, Record, SeenError};
 use crate::server::codec::text::without_identifiers;
 use crate::time::shown_duration;
 
-/// What an error shares with its repetitions.
+/// The *kind* of an error: its text without identifiers and the copy's name, which it shares with its repetitions.
 pub(super) fn kind(error: &SeenError) -> String {
     let text = error.text.replace(
         &format!("copy-{}", worker_name(error.copy).to_lowercase()),
@@ -35,9 +39,11 @@ pub(super) struct NewError<'a> {
     all: Vec<&'a SeenError>,
 }
 
-/// The main error from a server, and the main one with which a copy exits. Without either, one that a copy prints.
+/// Returns the main error from a server, and the main error with which a copy exits. If there is neither, returns an error that a copy
+/// prints.
 ///
-/// Those of `lone` copies never count. Those of `rivals` that pass, such as the refusal of a lock, count only if they last.
+/// `lone` has the kinds of error that lone copies get, which never count. `rivals` has the kinds that competing copies get in passing
+/// runs, such as a rejected request for the lock. Those kinds count only if the error lasts.
 pub(super) fn new_errors<'a>(
     record: &'a Record,
     lone: &BTreeSet<String>,
@@ -51,7 +57,7 @@ pub(super) fn new_errors<'a>(
         let error = NewError { record, all };
         (!lone.contains(&kind) && (!rivals.contains(&kind) || error.lasts())).then_some(error)
     }));
-    // The others only show that a copy has noticed the fault.
+    // If an error repeats and outlasts the faults, the errors that end sooner only show that a copy has noticed the fault.
     if errors
         .iter()
         .any(|it| it.outlasts_faults() && it.all.len() > 1)
@@ -80,7 +86,7 @@ impl<'a> NewError<'a> {
         self.all[0]
     }
 
-    /// The first request that it answers.
+    /// The first request that has got this error as its reply, or `None` if the error is not a reply.
     pub(super) fn request(&self) -> Option<&'a Exchange> {
         match self.first().source {
             ErrorSource::Reply(index) => Some(&self.record.exchanges[index]),
@@ -93,7 +99,8 @@ impl<'a> NewError<'a> {
         self.all.last().map(|it| it.at.time) > end
     }
 
-    /// Whether it recurs after the faults, and no copy succeeds with that request, or exits normally, once it has begun.
+    /// Whether the error recurs after the faults, and no copy succeeds with that request, or exits normally, after its first
+    /// occurrence.
     pub(super) fn lasts(&self) -> bool {
         let (record, first) = (self.record, self.first());
         let has_success = match &first.source {
@@ -118,7 +125,7 @@ impl<'a> NewError<'a> {
         self.all.len() > 1 && self.outlasts_faults() && !has_success
     }
 
-    /// The rival's write that has come first, if the refused request is the same.
+    /// If another copy has successfully sent the same write before the rejected request, describes that earlier write.
     pub(super) fn collision(&self) -> Option<Fact> {
         let refused = self.request()?;
         let earlier = self.record.exchanges.iter().rfind(|it| {
@@ -137,7 +144,7 @@ impl<'a> NewError<'a> {
         )
     }
 
-    /// `known` is what the report says already.
+    /// Describes the error. `known` is the text that the report already has, which is not repeated.
     pub(super) fn fact(&self, known: &str) -> Fact {
         let first = self.first();
         let (copy, time) = (worker_name(first.copy), shown_duration(first.at.time));

@@ -1,4 +1,8 @@
 //! Chooses the steps of a failing run that a short report shows.
+//!
+//! A *remark* is a comment in the timeline, and comes with the number of steps that precede it. The *targets* are the keys and tables
+//! that matter for the failure. A *copy* is one running instance of the application under test. An *exchange* is a request with its
+//! reply.
 
 use std::cmp::Reverse;
 use std::collections::{HashMap, HashSet};
@@ -21,12 +25,15 @@ const CONTEXT: usize = 4;
 /// Steps are shown in this order, as long as there is room.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Relevance {
+    /// A fault, a step with a remark, or the step `result`.
     Marked,
+    /// One of the same copy's last steps before a marked step.
     Context,
+    /// A request that names one of the targets.
     Target,
     /// An exit, an expiry, or the end of a fault.
     Event,
-    /// Shown only if all are.
+    /// Any other step. These steps are shown only if there is room for all of them.
     Other,
 }
 
@@ -105,6 +112,7 @@ pub(super) fn excerpt(
             () if step.server.is_none() => Relevance::Event,
             () => Relevance::Other,
         };
+        // Among equally relevant steps, the later steps are kept.
         Some((relevance, Reverse(index)))
     };
     let mut ranked = Vec::from_iter((0..steps.len()).filter_map(relevance));

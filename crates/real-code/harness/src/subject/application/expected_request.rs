@@ -1,6 +1,9 @@
-//! Recognises a request of a lone copy in another run, although it may hold a process id or a random value.
+//! Recognises a request of a lone copy in another run, although the request may contain a process id or a random value.
 //!
-//! Only the words that differ between two lone runs of the same copy are excused.
+//! A *copy* is one running instance of the application under test, and a *lone* copy runs without the other copies. The *pattern* of a
+//! request is the part of its text that it shares with its repetitions. An *exchange* is a request with its reply.
+//!
+//! Only the words that differ between two lone runs of the same copy are allowed to vary.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -16,7 +19,7 @@ pub(super) fn patterns(record: &Record) -> BTreeSet<&str> {
     record.exchanges.iter().map(|it| &it.pattern[..]).into_set()
 }
 
-/// Two ids can have a few digits of hexadecimal in common by chance, so short words of those do not count.
+/// The words of a pattern. Two ids can have a few hexadecimal digits in common by chance, so short hexadecimal words are left out.
 fn pattern_words(pattern: &str) -> Words {
     let is_name = |it: &String| it.len() > 4 || !it.bytes().all(|it| it.is_ascii_hexdigit());
     split_words(pattern).filter(is_name).into_set()
@@ -40,7 +43,8 @@ impl<'a> LoneRuns<'a> {
         }
     }
 
-    /// What a request of the first run has become in the second, if its pattern has changed.
+    /// Finds the request of the second run that corresponds to a request of the first run. Returns `None` if the pattern has not
+    /// changed, or if no request is similar.
     fn twin(&self, request: &Exchange) -> Option<&'a Exchange> {
         let varies = |it: &Exchange| !self.steady.contains(&it.pattern[..]);
         // A pattern starts with the server and the command.
@@ -58,7 +62,7 @@ impl<'a> LoneRuns<'a> {
         })
     }
 
-    /// Expects a request of the first run, with those of its words that are among `shared`.
+    /// Builds the expectation for a request of the first run. Of the request's words, only the words in `shared` must recur.
     pub(super) fn expect(
         &self,
         request: &Exchange,

@@ -1,4 +1,8 @@
-//! Lets a run go on after which a check has failed, because the copies may only need more time.
+//! Continues a run after a check has failed, because the copies may only need more time.
+//!
+//! A *copy* is one running instance of the application under test. A *check* is the user's query or command that examines the data
+//! after a run. The *sequel* of a failure says whether it persists, or *heals* because the check passes later. For a failure that
+//! heals, the report suggests a longer `recovery`, which is the time that a run goes on after its faults.
 
 use std::ops::Range;
 
@@ -57,7 +61,7 @@ impl ApplicationTest {
         }
     }
 
-    /// The time of the write that makes the check pass, in a run that leaves out no start. `None` if no write does.
+    /// The time of the write that makes the check pass, in a run that skips no start of a copy. Returns `None` if no write does that.
     fn time_of_healing(
         &self,
         lane: &mut Lane,
@@ -65,7 +69,7 @@ impl ApplicationTest {
         check: &'static Check,
         span: Range<Millis>,
     ) -> Result<Option<Millis>> {
-        // The copies stop `early`, just before the check.
+        // Runs the copies until `early` milliseconds before `end`, and the check at `end`. Returns whether it passed, and the record.
         let mut run_until = |end: Millis, early: Millis| -> Result<(bool, Record)> {
             let mut timing = self.timing(Some(end - early));
             timing.recovery = end + 1;
@@ -73,6 +77,7 @@ impl ApplicationTest {
             lane.set_time(end)?;
             Ok((checks::run(self, lane, check, end)?.has_passed, record))
         };
+        // Double the extra time until the check passes. Then find the decisive write by binary search.
         let (mut failing, mut length) = (span.start, self.baseline.recovery);
         let record = loop {
             match run_until(span.start + length, 0)? {
@@ -99,14 +104,14 @@ impl ApplicationTest {
                 low = middle + 1;
             }
         }
-        // If it passes without that write, its evidence has only expired.
+        // If the check also passes without that write, the evidence of the failure has merely expired.
         match times.get(low) {
             Some(&time) if !run_until(time, 1)?.0 => Ok(Some(time)),
             _ => Ok(None),
         }
     }
 
-    /// The recovery has a margin for the schedules that take a little longer.
+    /// Suggests a `recovery` for a failure that heals `after` the faults. It has a margin for the schedules that take a little longer.
     fn healing(&self, after: Millis) -> Option<Sequel> {
         let recovery = (after + after / 4 + self.application.every).max(2 * self.baseline.recovery);
         let recovery = recovery.next_multiple_of(if recovery > MINUTE { MINUTE } else { SECOND });

@@ -1,8 +1,12 @@
 //! Lets the fork server import the modules that a copy imports only after its first statements, as Celery and Django do.
 //!
-//! A lone run shows which they are. An import can depend on what the program has done before it, so they are used only if
-//! that run then repeats its steps. A pass also needs one schedule of each kind to repeat its steps without them, and the first
-//! failure must recur without them.
+//! With `--fork`, the *fork server* imports a Python program once, and forks a process for each start. A *copy* is one running instance
+//! of the application under test, and a *lone* copy runs without the other copies. A *schedule* is the faults of one run, and a run
+//! *repeats its steps* if their hash, the `digest`, is the same.
+//!
+//! A lone run shows which modules these *late imports* are. An import can depend on what the program has done before it, so they are
+//! imported early only if that run then repeats its steps. For a pass, one schedule of each kind must also repeat its steps without the
+//! early import. The first failure must also recur without it.
 
 use std::collections::HashSet;
 use std::ffi::OsString;
@@ -38,7 +42,7 @@ impl ApplicationTest {
         }
     }
 
-    /// `lone` is a run of copy A with this timing, in this lane.
+    /// Returns the test with its late imports decided. `lone` is a run of copy A with this timing, in this lane.
     pub(super) fn with_late_imports(
         &self,
         lane: &mut Lane,
@@ -61,6 +65,7 @@ impl ApplicationTest {
         if names.is_empty() {
             return Ok(test);
         }
+        // End the existing processes, so that the next run starts a fork server with the new setting.
         lane.keep_workers(0);
         // The requests that an import sends would be missing only from the second run.
         for _ in 0..2 {
@@ -86,7 +91,8 @@ impl ApplicationTest {
             })
     }
 
-    /// A setting that an import has missed, such as a timeout, may matter only after a fault.
+    /// Repeats one schedule of each kind without importing early. A setting that an early import has missed, such as a timeout, may
+    /// matter only after a fault.
     pub(super) fn confirm_pass_without_late_imports(
         &self,
         pool: &mut Pool<'_>,

@@ -1,4 +1,7 @@
-//! etcd's API, as gRPC or through its JSON gateway. Both use the same port.
+//! Decodes etcd's API, as gRPC or through its JSON gateway. Both use the same port.
+//!
+//! A *codec* splits the traffic of one connection into messages, and describes them for timelines. The *pattern* of a request is the
+//! part of its text that it shares with its repetitions.
 
 mod gateway;
 pub(crate) mod messages;
@@ -19,16 +22,21 @@ use crate::fault_kind::Rejection;
 
 #[derive(Default)]
 pub(crate) struct Etcd {
+    /// The codec for the JSON gateway. It is set once the connection turns out not to begin with the preface of HTTP/2.
     gateway: Option<Http>,
+    /// Whether the preface of HTTP/2 has been read.
     has_started: bool,
     requests: Reader,
     replies: Reader,
+    /// The bytes of replies that do not yet form a whole frame.
     incomplete: Vec<u8>,
+    /// Whether some replies could not be decoded.
     has_skipped: bool,
+    /// The gRPC method that each stream of HTTP/2 has called.
     methods: HashMap<Stream, String>,
 }
 
-/// A message that cannot be read is shown as an empty one, and left to the server.
+/// Decodes a message. A message that cannot be read is shown as an empty message, and the server decides what to do with it.
 fn decode<T: prost::Message + Default>(bytes: &[u8]) -> T {
     T::decode(bytes).unwrap_or_default()
 }
@@ -43,6 +51,7 @@ fn put(put: &Put) -> String {
 }
 
 fn comparison(it: &Comparison) -> String {
+    // These numbers are the values of etcd's enumerations, which `Comparison` lists.
     let (target, value) = match it.target {
         0 => ("version", it.version.to_string()),
         1 => ("create", it.created.to_string()),
