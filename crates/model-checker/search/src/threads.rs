@@ -1,4 +1,5 @@
-//! A thread-availability probe and a parallel map, for systems that limit threads or memory, and short waits.
+//! Utilities for threads, which also work on systems that limit threads or memory: a test of whether enough threads can start, a
+//! parallel map, and locking that polls briefly before it sleeps.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -27,7 +28,7 @@ pub(crate) fn check(count: usize) -> Result<(), Failure> {
     let all_run = thread::scope(|scope| {
         let closed = gate.write();
         let (sender, receiver) = mpsc::channel();
-        // One at a time: a thread that starts without memory could not report it.
+        // The threads start one at a time, because a thread that starts without memory could not report that.
         let start = |_| {
             let sender = sender.clone();
             let wait = || {
@@ -52,7 +53,7 @@ pub(crate) fn check(count: usize) -> Result<(), Failure> {
     Ok(())
 }
 
-/// `None` if out of memory.
+/// Allocates a buffer, or returns `None` if there is not enough memory.
 fn reserve(bytes: usize) -> Option<Vec<u8>> {
     let mut memory = Vec::new();
     let reserved = std::hint::black_box(&mut memory).try_reserve_exact(bytes);
@@ -106,6 +107,7 @@ pub(crate) fn map<T: Send, R: Send>(
     items: impl IntoIterator<Item = T>,
     work: impl Fn(T) -> R + Sync,
 ) -> Vec<R> {
+    // Each place holds an item until a thread takes it, and then the item's result.
     let places = items.into_iter();
     let places = places.map(|item| (Mutex::new(Some(item)), Mutex::new(None)));
     let places: Vec<_> = places.collect();

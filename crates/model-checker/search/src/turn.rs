@@ -1,4 +1,7 @@
 //! [`Turn`]: how far a search may run before it is suspended, so that another search can run.
+//!
+//! The *frontier* of a search is the states that it has found but not yet expanded, so its size estimates the remaining work. The
+//! search of a model with real durations counts *zones*, which are sets of states that differ only in the ages of their timers.
 
 use std::any::Any;
 use std::fmt;
@@ -44,8 +47,9 @@ impl Turn {
         }
     }
 
-    /// The turn of a search that may replace a suspended one. It gets a quarter as many states. It gets more only
-    /// while it has the smaller frontier, and so is likely to end first.
+    /// The turn of a search that may replace the suspended search `rival`. It gets a quarter as many states as the rival has. It
+    /// gets more, up to four times as many, only while its frontier is no larger than the rival's, so that it is likely to end
+    /// first.
     pub(crate) fn against(rival: Size) -> Turn {
         Turn {
             least: rival.states / 4,
@@ -74,7 +78,7 @@ impl Turn {
     }
 }
 
-/// Where an engine can leave its work, to build on it in a later pass. That changes no findings.
+/// A place where an engine can leave its work, to continue from it in a later pass. Reusing the work does not change the findings.
 #[derive(Clone, Default)]
 pub struct Continuation(Arc<Mutex<Option<Box<dyn Any + Send>>>>);
 

@@ -1,4 +1,8 @@
 //! Turns [`Findings`] into a [`Verdict`]. No other code decides that a property is proved.
+//!
+//! Findings are the raw results of the searches. A *limit*, such as a time limit, stops a search early. A *cutoff* is a reason why
+//! a search may have missed executions or violations, such as a full connection. A cutoff prevents only the proofs that it affects.
+//! A *bound* restricts the executions that a proof covers, and is reported with the proof.
 
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckId, Property};
@@ -97,6 +101,7 @@ impl Findings {
         }
     }
 
+    /// Whether this cutoff prevents a proof of the property.
     fn affects(&self, cutoff: Cutoff, property: CheckId) -> bool {
         let is_in = |list: &[Property]| property.built_in().is_some_and(|it| list.contains(&it));
         match cutoff {

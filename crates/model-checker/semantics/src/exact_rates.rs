@@ -2,6 +2,10 @@
 //!
 //! Like most delays, these events are enabled but not listed. A search needs only the ends of each range, and a
 //! counterexample should have only the drift that it needs.
+//!
+//! A *timed* program uses real durations instead of ticks. Its first event, `Begin`, chooses each clock's *rate* (its speed
+//! relative to true time) from the clock's list `beats`. The index in that list is the *phase*. A clock with the rate 1 is *exact*.
+//! A path names each event by a number, so the unlisted events get numbers after the listed events.
 
 use fencepost_document::collections::OrderBy;
 use fencepost_language::program::Program;
@@ -54,8 +58,8 @@ pub fn unlisted(program: &Program, listed: Vec<Event>) -> impl Iterator<Item = E
     numbers.filter_map(move |it| event(program, &listed, it))
 }
 
-/// The unlisted event with a number. The number combines a set of exact clocks with the listed event in which those
-/// have their first rate.
+/// Returns the unlisted event with a number. The number combines a bit set of exact clocks with the index of the listed event in
+/// which these clocks have their first rate.
 pub(crate) fn event(program: &Program, listed: &[Event], number: Choice) -> Option<Event> {
     let count = listed.len() as Choice;
     let mut set = number.checked_div(count).filter(|it| *it > 0)?;

@@ -1,8 +1,10 @@
 //! Transition cache, keyed by the slots that a group reads (as in LTSmin's PINS cache).
 //!
-//! A group has the same effect in all states that agree on its read set, so each case is computed once. The same holds
-//! for urgency conditions, parts of the tick and liveness facts. Each has its own table, and each result is a list of
-//! words.
+//! A *slot* is one variable of a state. A *group* is a set of related transitions, which read and write known slots. A group has
+//! the same effect in all states that agree on the slots that it reads, so each case is computed once. The same holds for urgency
+//! conditions (which keep time from passing), parts of the tick, and liveness facts (the bits that liveness properties test). Each
+//! has its own table, and each result is a list of words. A table maps a key to a *start*, the index at which the result begins in
+//! the shared lists.
 //!
 //! The threads of a process share the tables, and only a miss takes a lock. Most keys share their lists. A result that is
 //! not cached has the start 0. A full cache is replaced by an empty one, which affects only speed.
@@ -15,6 +17,7 @@ use super::key_table::KeyTable;
 use super::shared_lists::SharedLists;
 use crate::threads::lock;
 
+/// The cache counts as full above this size.
 const MAX_BYTES: usize = 64 << 20;
 
 #[derive(Debug)]
@@ -34,7 +37,7 @@ struct Contents {
     claim: Claim,
 }
 
-/// One thread's access to the cache. What it has may be out of date, which looks like a miss.
+/// One thread's access to the cache. Its tables and lists may be out of date, which looks like a miss.
 #[derive(Debug)]
 pub(super) struct CacheHandle {
     cache: Arc<TransitionCache>,
@@ -111,6 +114,7 @@ impl CacheHandle {
         }
         self.tables[table].find(keys, 0, starts);
         let last = u32::try_from(self.lists.len() - 1).unwrap_or(u32::MAX);
+        // The subtraction wraps, so one comparison detects both the start 0 and a start beyond this handle's lists.
         let is_missing = |start: &u32| start.wrapping_sub(1) >= last;
         if starts.iter().fold(false, |any, it| any | is_missing(it)) {
             self.add_missing(table, keys, starts, learn);
@@ -124,8 +128,8 @@ impl CacheHandle {
         self.tables.clone_from(tables);
     }
 
-    /// Frees the keys of a table. Tables share their lists, so those go with the whole cache, once they are many. That
-    /// invalidates all starts.
+    /// Frees the keys of a table. Tables share their lists, so the lists can only be freed by replacing the whole cache. This
+    /// function does so if the lists are large, which invalidates all starts.
     pub(super) fn clear(&mut self, table: usize) {
         self.update_tables();
         self.tables[table] = Arc::clone(&lock(&self.cache.empty_tables)[table]);

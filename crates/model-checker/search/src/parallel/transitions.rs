@@ -2,6 +2,8 @@
 //!
 //! A *self-loop* is a transition whose target is its source. It reaches no new state, so the exploration sets it aside,
 //! and neither stores nor looks up its target.
+//!
+//! A *batch* is a set of states that are processed together. Each state is packed into a fixed number of 64-bit words.
 
 use fencepost_semantics::next_state::TransitionLabel;
 
@@ -24,9 +26,11 @@ pub(super) struct Transitions {
     pub(super) expanded: Selection,
     /// The index of each transition's source in the batch.
     pub(super) sources: Vec<u8>,
+    /// The label of each transition.
     pub(super) kinds: Vec<TransitionLabel>,
     /// The packed targets, concatenated.
     pub(super) targets: Vec<u64>,
+    /// The number of words in a packed state.
     pub(super) words: usize,
     /// How self-loops are reported. This must not change between [`Transitions::clear`] and the use of the transitions.
     pub(super) self_loops: SelfLoops,
@@ -163,7 +167,7 @@ impl Transitions {
         self.targets.truncate(len * words);
     }
 
-    /// Replaces the transitions by these of `all`.
+    /// Replaces the transitions by the transitions of `all` that have the given numbers.
     #[inline]
     pub(super) fn select(&mut self, all: &Transitions, numbers: &[usize]) {
         self.clear();

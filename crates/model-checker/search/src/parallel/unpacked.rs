@@ -1,5 +1,10 @@
 //! Uncached successor generation: unpacks a state, calls [`NextState`], then normalises and packs
 //! the results. Groups fire in order, and the tick comes last.
+//!
+//! A *slot* is one variable of a state. An unpacked state has a `u16` for each slot, and a packed state has only the bits that it
+//! needs. A *group* is a set of related transitions, which read and write known slots. To *fire* a group is to compute its
+//! transitions, and the *tick* advances time. To *normalise* a state is to renumber its counters and ids, so that equivalent states
+//! become equal.
 
 use std::sync::Arc;
 
@@ -24,7 +29,7 @@ pub(super) struct Unpacked {
     unaltered: Vec<u16>,
     /// The packed form of the source state.
     packed: Vec<u64>,
-    /// The last state at each index of a batch, in both forms. Several bundles may need it.
+    /// The last state at each index of a batch, packed and unpacked. Several bundles of groups may need the same state.
     recent: Vec<(Vec<u64>, Vec<u16>)>,
     /// The last group's successors before normalisation, concatenated.
     after: Vec<u16>,
@@ -205,7 +210,7 @@ impl Unpacked {
         Ok(())
     }
 
-    /// Whether the group's guard conjuncts hold.
+    /// Whether each slot that the group's guard tests for a fixed value has that value. If not, the group cannot fire.
     pub(super) fn is_possible(&self, group: &Group) -> bool {
         let mut needs = group.needs.iter();
         needs.all(|(slot, number)| self.state[usize::from(*slot)] == *number)

@@ -1,5 +1,9 @@
 //! Zeno check on packed states: reports a model error if time can never advance without a fault
 //! (see [`fencepost_semantics::trap`]).
+//!
+//! An *urgency condition* keeps time from passing while it holds. A *trap* is a set of states in which time cannot pass, and which
+//! only a fault can leave. Searching for a trap is expensive, so the check first follows one path without faults from each state
+//! for a few steps. Only the *suspects*, for which time is still stopped after these steps, get the full search.
 
 use std::hint::select_unpredictable;
 
@@ -26,7 +30,7 @@ pub(super) struct TimeCheck {
 }
 
 impl TimeCheck {
-    /// `None` if the rules cannot stop time.
+    /// Returns `None` if the model's rules cannot stop time, so that no check is needed.
     pub(super) fn new(job: &Job) -> Option<TimeCheck> {
         let urgency_guards = job.system.recurring_urgencies();
         let reads = urgency_guards
@@ -59,7 +63,7 @@ impl TimeCheck {
         trapped.iter().map(error).collect()
     }
 
-    /// The states that stay busy along one fault-free path. They are few.
+    /// Returns the few states that stay busy along one fault-free path.
     fn suspects(&mut self, states: &Columns, first: &Transitions) -> Selection {
         let TimeCheck {
             reads,
@@ -116,8 +120,8 @@ impl TimeCheck {
     }
 }
 
-/// Moves each suspect along one of its fault-free transitions, if it has any. The one that most lowers the bits of `reads` is
-/// the likeliest to end the urgency, and one that keeps them the least likely.
+/// Moves each suspect along one of its fault-free transitions, if it has any. The transition that most lowers the bits of `reads`
+/// is the likeliest to end the urgency, and a transition that does not change these bits is the least likely.
 fn follow(transitions: &Transitions, reads: &[u64], suspects: &[u8], states: &mut Columns) {
     let mut is_suspect = [false; BATCH];
     suspects
@@ -133,6 +137,7 @@ fn follow(transitions: &Transitions, reads: &[u64], suspects: &[u8], states: &mu
         numbers[len] = number;
         len += usize::from(is_suspect[usize::from(*source)] & (kind.faults == 0));
     }
+    // For each state, the lowest score so far and the number of the transition that has it.
     let mut best = [(u64::MAX, None); BATCH];
     for number in numbers.into_iter().take(len) {
         let source = transitions.sources[number];

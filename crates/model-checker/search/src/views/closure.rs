@@ -2,6 +2,11 @@
 //!
 //! It alternates between expanding all new views, which also records the effects of their steps, and a round of joins.
 //! Each view is expanded once, and joined once with each pair of effects.
+//!
+//! A *view* is the global state together with two clients. It stands for states with any number of further clients, the
+//! *outsiders*. A *single* is the global state together with one client. The *actor* takes a step, and the step's *effect* is how
+//! it changes the single of another client, the *observer*. A *join* applies the effects of one outsider's step to both clients of
+//! a view.
 
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::CheckSet;
@@ -18,14 +23,14 @@ use crate::limits::Progress;
 pub(super) struct Closure {
     pub(super) pair: Pair,
     pub(super) views: Views,
-    /// What some step of a view violates.
+    /// The properties that some step of a view violates.
     pub(super) violated: CheckSet,
     pub(super) joins: u64,
     effects: Effects,
     joiner: Joiner,
     /// How many views have been expanded.
     expanded: usize,
-    /// How many have been in a round of joins.
+    /// How many views have been in a round of joins.
     joined: usize,
     rounds: usize,
     /// The views in which time may stop.
@@ -92,6 +97,7 @@ impl Closure {
             if observer == 0 {
                 candidate = self.pair.candidate(&source);
             }
+            // In `source` and in each target, client 0 is the observer and client 1 is the actor.
             for step in self.pair.steps(&source, observer == 1)? {
                 self.violated = self.violated.union(step.violated);
                 // Most steps change only their actor.
@@ -163,7 +169,8 @@ impl Closure {
         Ok(())
     }
 
-    /// Adds a view unless no state has it, as when the head of the queue is behind another member.
+    /// Adds the view that a join has produced, unless it is impossible, as when the head of the queue is behind another member. An
+    /// impossible view changes when it is encoded as a state of the model and decoded again.
     fn add_joined(&mut self, mut state: Vec<u16>) {
         let view = self.views.view_of_pair(&state);
         if !self.views.all.contains(&view) {

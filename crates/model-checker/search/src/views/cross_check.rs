@@ -1,4 +1,10 @@
 //! Checks a finished closure against the reachable states of real clients.
+//!
+//! A *view* is the global state together with two clients. It stands for states with any number of further clients, the
+//! *outsiders*. The *closure* is the set of views that the proof for any number of clients has computed. As a test of that proof,
+//! this module explores an ordinary model with a fixed number of clients. Each *projection* of a state, which keeps the global
+//! state and two clients, must be in the closure. A *cutoff* is a reason why a search may have missed executions or violations,
+//! such as a full connection.
 
 use std::collections::VecDeque;
 
@@ -51,7 +57,7 @@ pub(super) fn cross_check(
     }
 }
 
-/// Before normalisation, which only the new ones need.
+/// Returns the successors of a state without normalising them, because only new states need that.
 fn successors(real: &Instance, state: &[u16]) -> Result<Vec<Vec<u16>>, String> {
     let mut targets = Vec::new();
     for group in (0..real.model.groups().len()).filter(|it| real.may_fire(*it, state)) {
@@ -94,6 +100,7 @@ impl CrossCheck<'_> {
         let (order, mut key): (Vec<_>, _) = (singles.iter().map(|it| it.0).collect(), Vec::new());
         real.codec.shape.project(&values, &order, &mut key);
         self.normaliser.normalise(&mut key);
+        // The interner numbers its keys consecutively, so a lower number means that the state was visited before.
         if self.visited.intern(&key) < self.count {
             return Ok(());
         }
@@ -117,7 +124,7 @@ impl CrossCheck<'_> {
     }
 }
 
-/// The slots that are not 0.
+/// Describes a state by listing its slots that are not 0.
 fn describe(real: &Instance, state: &[u16]) -> String {
     let slots = real.model.slots().iter().zip(state).filter(|it| *it.1 != 0);
     let slots: Vec<_> = slots

@@ -2,6 +2,11 @@
 //!
 //! An *effect* is the observer's single before and after a step, normalised together. A *move* is the same step as its
 //! actor sees it. If one move has an effect on each client of a view, an outsider can make that move.
+//!
+//! A *view* is the global state together with two clients. It stands for states with any number of further clients, the
+//! *outsiders*. A *single* is the global state together with one client. The *actor* is the client that takes a step. To
+//! *normalise* values is to renumber them, keeping only their equality or order. A *change* is the part of an effect that concerns
+//! the global fields. A *round of joins* applies the recorded effects to the views (see `join.rs`).
 
 use foldhash::fast::FixedState;
 use indexmap::IndexSet;
@@ -37,7 +42,7 @@ impl Effect {
 /// The effects on one single.
 #[derive(Debug, Default)]
 struct Observer {
-    /// Each with its change. Sorted during a round of joins.
+    /// Pairs of a change and an effect that has this change. They are sorted during a round of joins.
     effects: Vec<(Id, Id)>,
     has_new_moves: bool,
 }
@@ -51,7 +56,7 @@ pub(super) struct Effects {
     changes: Interner,
     moves: IndexSet<Move, FixedState>,
     effects: Vec<Effect>,
-    /// By single.
+    /// The effects on each single, indexed by the id of the single.
     observers: Vec<Observer>,
 }
 

@@ -2,6 +2,12 @@
 //!
 //! Each effect relates the new global values to the old values of one client, and the view relates the two clients.
 //! That determines the successor, because all relations are between two fields.
+//!
+//! A *view* is the global state together with two clients. It stands for states with any number of further clients, the
+//! *outsiders*. A *single* is the global state together with one client. An *effect* is a client's single before and after another
+//! client's step. A *join* computes the view after an outsider's step. A *sort* is a kind of value, such as ids or counters, of
+//! which only equality or order is kept. The view and the two effects each number these values in their own way, so the join first
+//! has to match their numbers.
 
 use smallvec::SmallVec;
 
@@ -29,7 +35,8 @@ impl Joiner {
         }
     }
 
-    /// The successor of a normalised view, before normalisation; `None` if the three contradict each other.
+    /// Returns the successor of a normalised view, before normalisation. Returns `None` if the view and the two effects contradict
+    /// each other.
     pub(super) fn join(
         &self,
         view: &[u16],
@@ -43,7 +50,8 @@ impl Joiner {
             };
             for side in 0..2 {
                 for &field in fields.iter().filter(|it| after[side][**it] >= FIRST) {
-                    // Its relation to the values of the other client would be unknown.
+                    // A value without a number is rejected, because its relation to the values of the other client would be
+                    // unknown.
                     target[self.in_view(field, side)] = match numbers[side]
                         [usize::from(after[side][field])]
                     {
@@ -112,6 +120,7 @@ impl Joiner {
             };
             (numbers[0][a], numbers[1][b]) = (number, number);
         }
+        // The new numbers must keep distinct values distinct, and ordered values in their order.
         let is_faithful = |numbers: &Numbers| {
             let mut known: Numbers = numbers.iter().copied().filter(|it| *it > 0).collect();
             if !sort.is_ordered() {

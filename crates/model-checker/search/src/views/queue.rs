@@ -6,6 +6,10 @@
 //! and, outside guards, `first … where`. A step may remove or search only once, so it depends on at most one more
 //! hidden member. The search places that member directly behind the head, and lets it both pass and fail any test of
 //! its table entries.
+//!
+//! A *view* is the global state together with two clients. It stands for states with any number of further clients, the
+//! *outsiders*. The view's own two clients are known, and any other member of the queue is *hidden*. The *actor* is the client that
+//! takes a step. A *guard* is a condition that decides whether a step is enabled.
 
 use fencepost_compiler::Compiled;
 use fencepost_language::analysis::types::contains;
@@ -16,13 +20,13 @@ use fencepost_semantics::next_state::NextState;
 use super::Unsupported;
 use super::sites::{self, Site};
 
-/// Two clients, a hidden head and one further hidden member.
+/// The capacity that an open queue needs: two clients, a hidden head and one further hidden member.
 const ROOM: u8 = 4;
 
 /// A queue that is only used in ways that depend on at most one hidden member behind its head.
 #[derive(Clone, Debug)]
 pub(super) struct OpenQueue {
-    /// `service.variable`
+    /// The name of the queue, in the form `service.variable`.
     pub(super) name: String,
     /// Whether code looks for its first member that passes a test.
     pub(super) is_searched: bool,
@@ -44,7 +48,7 @@ pub(super) fn search(expr: &Expr) -> Option<(u16, &Expr)> {
 }
 
 impl OpenQueue {
-    /// The queue of clients, if there is one; or why it must be kept whole.
+    /// Returns the program's queue of clients, if there is one. An error says why the queue must be kept whole.
     pub(super) fn of(program: &Program) -> Result<Option<OpenQueue>, Unsupported> {
         let sites = sites::all(program);
         let uses = |site: &&Site<'_>| site.places().any(|it| is_client_queue(&it.ty));
@@ -121,7 +125,7 @@ fn check_uses(site: &Site<'_>) -> Result<(), Unsupported> {
     }
 }
 
-/// On how many hidden members behind the head a line can depend.
+/// The number of hidden members behind the head on which a line can depend.
 fn looks_behind_the_head(line: &Instruction) -> usize {
     let removes = matches!(line, Instruction::Remove(queue, _) if is_client_queue(&queue.ty));
     let searches = line.expressions().filter_map(search).count();

@@ -2,6 +2,10 @@
 //!
 //! A field is plain, or holds a value of which only equality or order matters. Such values start at [`FIRST`], and a
 //! [`Normaliser`] renumbers them. So every relation in a state is between two fields.
+//!
+//! The proof for any number of clients works on these abstract states. The *sort* of a field is the kind of value that it holds,
+//! and a *shape* lists the sorts of all fields. A *grant* is a period in which the lock service has given the lock to a client. The
+//! *open queue* is a queue of clients of which only the head and the places of the state's own clients are kept.
 
 use fencepost_language::program::ClassId;
 use smallvec::SmallVec;
@@ -12,7 +16,7 @@ pub(super) const FIRST: u16 = 2;
 /// What a field holds. Only values of one sort are compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Sort {
-    /// A number up to this one, which is never renumbered.
+    /// A number that is at most the given maximum, and is never renumbered.
     Plain(u16),
     /// The name of a client.
     Name,
@@ -35,7 +39,7 @@ impl Sort {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Shape {
     pub(super) global: Vec<Sort>,
-    /// The first is the client's own name.
+    /// The sorts of one client's fields. The first field is the client's own name.
     pub(super) client: Vec<Sort>,
 }
 

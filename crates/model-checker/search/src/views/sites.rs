@@ -1,4 +1,7 @@
 //! The lines and conditions of a program's reachable code, each with its place in the source and its actor.
+//!
+//! Each such line or condition is a *site*. The proof for any number of clients inspects the sites to decide whether it supports a
+//! program, and to point to the construct that it does not support. The *actor* is the client whose step executes the site.
 
 use fencepost_language::program::control_flow::successors;
 use fencepost_language::program::operands::Operand;
@@ -11,11 +14,12 @@ use super::Unsupported;
 
 /// An instruction, or the condition of a rule or declared fault.
 pub(super) struct Site<'a> {
-    /// `None` for a condition.
+    /// The instruction, or `None` if the site is a condition.
     pub(super) line: Option<&'a Instruction>,
     pub(super) operands: Vec<Operand<'a>>,
     /// The locals in which a rule or declared fault binds a client.
     pub(super) bound_clients: Vec<u16>,
+    /// The number of the source text, and the site's span in that text.
     location: Option<(u16, Span)>,
 }
 
@@ -84,7 +88,7 @@ pub(super) fn is_local(expr: &Expr, local: u16) -> bool {
     matches!(expr, Expr::Load(place) if place.base == Base::Local(local) && place.path.is_empty())
 }
 
-/// Routine by routine, each condition before its body.
+/// Lists all sites, routine by routine, with each condition before its body.
 pub(super) fn all(program: &Program) -> Vec<Site<'_>> {
     let mut conditions = Vec::new();
     for service in &program.services {
@@ -117,7 +121,8 @@ pub(super) fn variables(program: &Program) -> impl Iterator<Item = &Variable> {
         .chain(codes.flat_map(|it| &program.codes[it].locals))
 }
 
-/// A line from which one transition, with the operations that it calls, may accumulate a weight above 1.
+/// Finds a line from which one transition, with the operations that it calls, may accumulate a weight above 1. The caller gives a
+/// weight to the instructions that a step may execute only once.
 pub(super) fn repeated_in_a_step(
     program: &Program,
     weight: fn(&Instruction) -> usize,

@@ -2,6 +2,11 @@
 //!
 //! A view is stored as its two *singles*, each the global fields and one client, and the values that relate them. The
 //! order of its clients does not matter.
+//!
+//! A *view* is the global state together with two clients. It stands for states with any number of further clients, the
+//! *outsiders*. An *abstract state* is a list of the global fields and the fields of some clients. To *normalise* it is to renumber
+//! its names, ids and counters, keeping only their equality or order. To *intern* a list is to store it once and refer to it by a
+//! number.
 
 use foldhash::fast::FixedState;
 use indexmap::IndexSet;
@@ -33,13 +38,14 @@ impl Interner {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct View {
     pub(super) singles: [Id; 2],
+    /// The values of the renumbered fields when both clients are normalised together.
     relation: Id,
 }
 
 #[derive(Debug)]
 pub(super) struct Views {
     pub(super) shape: Shape,
-    /// In the order in which they were found.
+    /// All views, in the order in which they were found.
     pub(super) all: IndexSet<View, FixedState>,
     pub(super) of_pair: Normaliser,
     of_single: Normaliser,
@@ -69,7 +75,8 @@ impl Views {
         self.singles.intern(single)
     }
 
-    /// The view of two clients of an abstract state, given their singles. It need not be in the set.
+    /// Returns the view of two clients of an abstract state. Each client is given as its index and the id of its single. The view
+    /// need not be in the set.
     pub(super) fn view(&mut self, state: &[u16], [a, b]: [(usize, Id); 2]) -> View {
         let mut ordered = |first: (usize, Id), second: (usize, Id)| {
             let [pair, relation] = &mut self.buffers;

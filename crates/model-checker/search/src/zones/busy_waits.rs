@@ -1,4 +1,8 @@
 //! The parts of an accelerated path that a thread spends in a busy loop, and times that keep them short.
+//!
+//! A *busy loop* is a cycle that one thread can run alone, such as polling, and a *round* is one pass through that cycle. An
+//! *accelerated* path leaves those rounds out: it *lifts* (ignores) the deadline for the thread's next step instead. A real
+//! execution has to fill that time with rounds, so shorter waits give a shorter counterexample.
 
 use fencepost_document::collections::OrderBy;
 use fencepost_language::program::ThreadId;
@@ -60,7 +64,7 @@ impl BusyWait {
         all
     }
 
-    /// An estimate of the faults and edges of its rounds.
+    /// Estimates the number of faults and the number of edges in the rounds that fill this wait, in that order.
     pub(super) fn cost(&self, times: &[Nanos]) -> (u64, u64) {
         let excess = (times[self.end] - times[self.start] - self.deadline).max(0);
         let period = self.period.max(self.deadline);
@@ -70,7 +74,7 @@ impl BusyWait {
     }
 }
 
-/// The longest duration of the timer that an edge waits for, or else of the shortest one that it ends.
+/// The longest duration of the timer that an edge waits for, or else of the shortest timer that the edge ends.
 fn longest_delay(automaton: &Automaton, edge: EdgeId) -> Nanos {
     let edge = &automaton.edges[edge];
     let timers = automaton.timers(edge.from);

@@ -2,6 +2,11 @@
 //!
 //! A search orders expiries, wake-ups and `when` rules arbitrarily where they do not matter, and an arbitrary order often
 //! needs rates that are not listed. Here they go wherever their timing fits.
+//!
+//! An *outline* lists the events of a path without the *movable* events, which are the expiries, wake-ups and rules named above. A
+//! *witness* is a concrete execution with times. A *location* is a state of the model without the ages of its timers, and an *edge*
+//! is a step from one location to the next. A *zone* is a set of possible ages of the timers. A *busy loop* is a cycle that one
+//! thread can run alone, such as polling, and a *round* is one pass through that cycle.
 
 use std::cmp::Reverse;
 
@@ -22,8 +27,9 @@ use crate::hints::{Entry, Loops, Outline};
 const ZONES_PER_EVENT: usize = 100;
 
 impl Outline {
-    /// An execution that reaches a goal in an automaton without reductions. Running the same code leaves the search few
-    /// choices, but a test of a timer may need the other result.
+    /// Finds an execution that reaches a goal in an automaton without reductions. The first attempt requires each event to run the
+    /// same code as in the outline, which leaves the search few choices. The second attempt drops that requirement, because a test
+    /// of a timer may need the other result.
     pub(super) fn witness(
         &self,
         automaton: &mut Automaton,
@@ -71,7 +77,7 @@ impl Outline {
         is_end: &dyn Fn(&Automaton, LocationId, usize) -> bool,
     ) -> Option<Vec<EdgeId>> {
         let mut paths = Paths::default();
-        // By rounds begun, events taken and node.
+        // The queue prefers the fewest rounds begun, then the most events taken, and then the oldest node.
         let mut waiting = [(
             (0, Reverse(0), paths.add(None)),
             (INITIAL, abstraction.initial(automaton, 0)),

@@ -1,4 +1,10 @@
 //! Finds a small concrete execution for a path or a lasso of the automaton.
+//!
+//! A path of the automaton has no times, so this module chooses the time of each step and the rates of the clocks. The result is a
+//! *witness*. A *lasso* is a counterexample to liveness: a path, the *stem*, followed by a cycle that repeats forever. A *busy
+//! loop* is a cycle that one thread can run alone, such as polling, and a *round* is one pass through that cycle. An *accelerated*
+//! path leaves those rounds out: it *lifts* (ignores) the deadline for the thread's next step instead. To *unroll* a path is to
+//! insert the rounds again, and to *shrink* it is to remove the faults and steps that it does not need.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,10 @@
 //! Searches a candidate component for a cycle that can repeat with fixed delays.
+//!
+//! A *lasso* is a counterexample to liveness: a path, the *stem*, followed by a cycle that repeats forever. A *component* is a
+//! strongly connected part of the automaton, in which such a cycle may lie, and the *entry* is a path that leads into it. The
+//! *acceptance* condition says what a cycle must contain to violate the property, and `unmet` is a bit set of the requirements that
+//! are still missing. A *location* is a state of the model without the ages of its timers, and an *edge* is a step from one
+//! location to the next. A *zone* is a set of possible ages of the timers.
 
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -38,9 +44,9 @@ pub(super) struct Cycles<'a> {
     pub(super) seed: u64,
     /// Makes a lasso of a stem and a cycle, if they have one.
     pub(super) build: &'a Build<'a>,
-    /// How many more calls of `build` are allowed. They are what costs most.
+    /// How many more calls of `build` are allowed. These calls are the most expensive part of the search.
     pub(super) budget: &'a Cell<usize>,
-    /// A cheap test of a stem and a cycle. Those that fail it use none of the budget.
+    /// A cheap test of a stem and a cycle. A pair that fails the test uses none of the budget.
     pub(super) is_feasible: fn(&mut Automaton, &[EdgeId], &[EdgeId]) -> bool,
 }
 
@@ -74,6 +80,7 @@ pub(super) fn shortest(
     let abstraction = Abstraction::new(cycles.abstraction.loops.min(Loops::WithoutFaults));
     let mut paths = Paths::default();
     let timers: Vec<usize> = (0..entry.zone.clocks()).collect();
+    // A node of this search is a location, the unmet requirements, and the timers of the entry that are still running.
     let start = (
         entry.location,
         acceptance.unmet(automaton, entry.location, 0),
@@ -168,6 +175,7 @@ pub(super) fn on_long_run(
     None
 }
 
+/// Whether every timer that runs at the start of a cycle ends during the cycle.
 fn ends_all_timers(automaton: &Automaton, cycle: &[EdgeId]) -> bool {
     let timers = automaton.timers(automaton.edges[cycle[0]].from).len();
     let carry = |timer, edge: &EdgeId| automaton.edges[*edge].carry(timer);

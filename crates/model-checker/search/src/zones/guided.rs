@@ -1,4 +1,8 @@
 //! A search for paths to a set of locations. It is an A* search over zones, guided by distances in the automaton.
+//!
+//! A *location* is a state of the model without the ages of its timers, and an *edge* is a step from one location to the next. A
+//! *zone* is a set of possible ages of the timers. A zone *subsumes* another zone if it allows all the behaviour of the other zone,
+//! which then need not be explored. The distances ignore the timers, so they are lower bounds on the real cost.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, HashMap};
@@ -10,17 +14,18 @@ use super::edge::{EdgeId, LocationId};
 use super::paths::{Link, Paths};
 use crate::Progress;
 
-/// The faults and the edges of a path.
+/// The cost of a path: its number of faults (`.0`), and then its number of edges (`.1`).
 type Cost = (u32, usize);
 
 /// In the [`Order::Greedy`] order, a fault counts as this many edges.
 const FAULT_WEIGHT: usize = 4;
 
-/// For each location that can reach a goal, a lower bound on the faults and one on the edges that it takes.
+/// For each location that can reach a goal, lower bounds on the number of faults and on the number of edges that reaching a goal
+/// takes.
 pub(super) struct Distances(Vec<Option<Cost>>);
 
 impl Distances {
-    /// The distances along some edges.
+    /// Computes the distances to the goals, using only the given edges.
     pub(super) fn to(
         automaton: &Automaton,
         edges: impl Iterator<Item = EdgeId>,
@@ -88,7 +93,7 @@ pub(super) struct Guided<'a> {
     paths: Paths,
     /// The node, cost and zone of each path that no other subsumes.
     stored: HashMap<LocationId, Vec<(usize, Cost, Zone)>, foldhash::fast::FixedState>,
-    /// By estimated total cost, distance left and node.
+    /// The paths to continue, ordered by estimated total cost, then by the distance left, and then by node.
     waiting: BTreeMap<(Cost, usize, usize), LocationId>,
 }
 

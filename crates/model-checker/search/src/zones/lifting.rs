@@ -2,6 +2,11 @@
 //!
 //! A few rounds of the cycle are translated into the automaton without reductions, and the ordinary search for a lasso
 //! then runs on their edges alone. This only finds counterexamples, so it gives up early.
+//!
+//! A *lasso* is a counterexample to liveness: a path, the *stem*, followed by a cycle that repeats forever. The *reductions* make
+//! the automaton smaller: symmetry renames interchangeable clients and servers, and the end of a thread's wait (a *wake-up*) is
+//! merged with its next step. A cycle of the reduced automaton is therefore not yet a real execution. A *round* is one pass through
+//! the cycle.
 
 use std::cell::Cell;
 use std::collections::HashSet;
@@ -86,7 +91,7 @@ fn prompt() -> Abstraction {
     Abstraction::with_rates(LOOPS, Rates::Prompt)
 }
 
-/// After how many rounds of a cycle every client and server has its own name again.
+/// The number of rounds of a cycle after which every client and server has its own name again.
 fn period(reduced: &Automaton, cycle: &[EdgeId]) -> usize {
     let Some(symmetry) = &reduced.symmetry else {
         return 1;
@@ -112,6 +117,7 @@ fn is_feasible(automaton: &mut Automaton, stem: &[EdgeId], cycle: &[EdgeId]) -> 
     abstraction.follow_path(automaton, path, initial).is_some()
 }
 
+/// Translates a path of the reduced automaton, and searches for a lasso among the edges of the translation.
 fn lasso_along(
     reduced: &mut Automaton,
     property: CheckId,

@@ -10,6 +10,11 @@
 //! A proof needs a fixed point without a violation, an error or a cutoff. A model that needs merged notices or a second
 //! search for its clocks gets an ordinary check instead.
 //! `crates/model-checker/oracle/src/tests/longer_pauses.rs` compares extended proofs with ordinary ones.
+//!
+//! A *location* is a state of the model without the ages of its timers, and an *edge* is a step from one location to the next. A
+//! *zone* is a set of possible ages of the timers. A *cutoff* is a reason why a search may have missed executions or violations,
+//! such as a full connection. The *resolution* is the step in which lengths are tried, and a *sketch* is a counterexample that a
+//! later search can try first.
 
 use std::rc::Rc;
 
@@ -69,8 +74,8 @@ struct Search<'a> {
     stage: Stage,
 }
 
-/// Continues `base`, a complete search for violations of safety; `None` if that has reached any. Also returns a
-/// counterexample for [`LongestPause::next`], if one is easy to find.
+/// Continues `base`, a complete search for violations of safety. Returns `None` if `base` has already reached a suspect. Also
+/// returns a counterexample for [`LongestPause::next`], if one is easy to find.
 pub(super) fn longest(
     automaton: &mut Automaton,
     base: Reach,

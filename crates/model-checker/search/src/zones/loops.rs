@@ -3,6 +3,11 @@
 //! Each round of such a loop lets only a little more time pass, so an exact search needs one zone per round. The
 //! search therefore lifts the thread's step deadline in that location. Lifting a deadline only adds behaviour, so
 //! this module affects speed and never soundness.
+//!
+//! A *location* is a state of the model without the ages of its timers, and an *edge* is a step from one location to the next. A
+//! *zone* is a set of possible ages of the timers. The *step deadline* is the timer within which a thread must take its next step,
+//! and to *lift* it is to ignore it. A value of `Loops` is a level that says which loops count, such as only the loops without
+//! faults.
 
 use std::collections::VecDeque;
 
@@ -39,6 +44,7 @@ impl Automaton {
     }
 
     fn is_busy(&mut self, at: LocationId, thread: ThreadId, loops: Loops) -> bool {
+        // Each entry of the cache is a thread, a level, and what is known about that thread's loop at that level.
         let known = self
             .loop_cache(at)
             .iter()
@@ -66,6 +72,7 @@ impl Automaton {
         is_busy
     }
 
+    /// The level that applies to a thread. The loops of a reliable thread must not have faults.
     fn level(&self, thread: ThreadId, loops: Loops) -> Loops {
         if self.options.reliable.contains(&thread) {
             loops.min(Loops::WithoutFaults)
@@ -74,7 +81,7 @@ impl Automaton {
         }
     }
 
-    /// A busy loop that has faults only if all do. It is empty if there is none.
+    /// Returns a busy loop, without faults if such a loop exists. The result is empty if there is no loop.
     pub(super) fn cheapest_loop(
         &mut self,
         at: LocationId,
@@ -131,7 +138,8 @@ impl Automaton {
         None
     }
 
-    /// What a thread does next when it runs alone, and its pause if `may_pause`.
+    /// Returns the action that a thread takes next when it runs alone, which is the action with the lowest rank below. With
+    /// `may_pause`, the result can also have the thread's pause.
     fn next_actions(
         &self,
         at: LocationId,

@@ -6,6 +6,13 @@
 //!
 //! In a pass that asks for safety and builds no lassos, the liveness properties are *incidental*: their monitors take part,
 //! but they do not steer the search. They are decided on its result if that is easy, and otherwise stay open.
+//!
+//! A *timed* program uses real durations instead of ticks. A *location* is a state of the model without the ages of its timers, and
+//! an *edge* is a step from one location to the next. A *zone* is a set of possible ages of the timers. To *over-approximate* is to
+//! include every real execution, and possibly some impossible executions too. A *lasso* is a counterexample to liveness: a path,
+//! the *stem*, followed by a cycle that repeats forever. A *monitor* is a state machine that watches the steps of an execution and
+//! detects violations of a property. A *pass* is one request to the engine. The engine answers it in *rounds*, each of which
+//! searches for the properties that are still open.
 
 mod abstraction;
 mod acceleration;
@@ -77,7 +84,7 @@ use crate::limits::Limits;
 
 /// The result of looking for a counterexample.
 enum Answer<T> {
-    /// With whether it is known to have the fewest faults.
+    /// A counterexample, and whether it is known to have the fewest faults.
     Found(T, bool),
     Impossible,
     Undecided,
@@ -133,7 +140,7 @@ impl Engine for Zones {
             let product = strategy.product(program, findings.open(), incidental);
             let mut round = Round::new(product, &mut strategy, &mut findings);
             let result = deadline.run(|| round.run());
-            // If a limit stops this or the extension below, the next search meets it again.
+            // If a limit stops this step, or the search with longer pauses below, the next search meets that limit again.
             let is_intact =
                 matches!(result, Ok(Ok(()))) && deadline.run(|| round.decide_incidental()).is_ok();
             let has_enough = round.zones_left() == 0;

@@ -8,6 +8,10 @@
 //! Each drifting clock gets such a search. Each is an over-approximation, so a transition that one of them never
 //! takes is impossible. Those transitions are removed, and the searches are repeated. With symmetry reduction, each
 //! zone records the current name of the measuring clock.
+//!
+//! A clock's *rate* is its speed relative to true time, and a clock *drifts* if it has a choice of rates. A timer's *window* is the
+//! range of ages at which the timer can end. A *zone* is a set of possible ages of the timers. A *wake-up* is the end of a thread's
+//! wait, and the search can merge it with the thread's next step. The timer's `slack` is the extra time that this merging allows.
 
 use std::rc::Rc;
 
@@ -54,7 +58,8 @@ impl Rates {
         timers.iter().map(window).collect()
     }
 
-    /// When a timer can end. A jump of its clock may have covered any part of its distance.
+    /// Returns the least and the greatest age at which a timer can end. A jump of its clock may have covered any part of its
+    /// distance.
     fn bounds(&self, program: &Program, timer: &Timer) -> (Nanos, Nanos) {
         let own = ((timer.least - timer.ahead).max(0), timer.most + timer.back);
         let with_slack = |(min, max)| (min, max + timer.slack);
@@ -86,7 +91,7 @@ impl Rates {
 impl Kind {
     fn of(timer: &Timer) -> Kind {
         match timer.site {
-            // No round of a loop lets time pass at a label that takes none.
+            // A step whose deadline is 0 is excluded, because no round of a loop lets time pass at a label that takes no time.
             Site::Step(thread) if timer.most > 0 => Kind::Step(thread),
             Site::Wait(thread) | Site::Message(thread) if timer.slack > 0 => Kind::Step(thread),
             Site::Response(_) => Kind::Response,

@@ -4,6 +4,10 @@
 //! step deadlines have run on. Only those timers can keep the round from happening again, so it can repeat until the
 //! first of them ends. The oracle checks that such a round precedes each repetition, and judges the history without
 //! the repeats.
+//!
+//! A *busy loop* is a cycle that one thread can run alone, such as polling. A *step deadline* is the timer within which a thread
+//! must take its next step. An *accelerated* path ignores these deadlines in busy loops, and so has waits without any rounds. A
+//! *zone* is a set of possible ages of the timers. The *oracle* is the independent check that replays every counterexample.
 
 use std::borrow::Cow;
 use std::collections::VecDeque;
@@ -107,7 +111,7 @@ pub(super) fn end(
     end.map(Cow::into_owned)
 }
 
-/// The part of a zone in which all step deadlines were new, `ago` before.
+/// Returns the part of a zone in which no step deadline is older than `ago`.
 pub(super) fn with_new_steps(
     automaton: &Automaton,
     at: LocationId,

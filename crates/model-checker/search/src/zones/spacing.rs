@@ -1,4 +1,9 @@
 //! Chooses the times that a person would draw: distinct, round, and with pauses that clearly outlast the lease.
+//!
+//! This only makes a counterexample easier to read. It starts from the earliest times that satisfy the path's constraints, and adds
+//! further constraints wherever they can still be met. Event 0 is the start, and event `n` is the `n`th edge of the path. A *main*
+//! step is a step that a reader follows: it concerns the lock, the data or a fault. `step` is the model's `time.step`, and `unit`
+//! is that duration rounded down to a power of ten.
 
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::{Event, Observation};
@@ -7,7 +12,7 @@ use super::automaton::Automaton;
 use super::edge::EdgeId;
 use super::times::{Constraints, GAPS};
 
-/// The attempts for each distance, multiplied by the number of constraints.
+/// This budget, divided by the number of constraints, gives the number of attempts for each distance.
 const BUDGET: usize = 200_000;
 
 /// A long wait in which a lease ends is lengthened by at least one part in this many.
@@ -20,6 +25,7 @@ const LONG_WAIT: Nanos = 20;
 struct Solution {
     constraints: Constraints,
     times: Vec<Nanos>,
+    /// The margin by which strict inequalities hold.
     gap: Nanos,
 }
 
@@ -130,7 +136,8 @@ impl Solution {
         }
     }
 
-    /// Adds a least distance between two events, unless the event `fixed` would have to move. Returns whether it did.
+    /// Requires a minimum distance between two events, unless the event `fixed` would have to move. Returns whether the constraint
+    /// was added.
     fn require(&mut self, earlier: usize, later: usize, distance: Nanos, fixed: usize) -> bool {
         self.constraints.at_least(earlier, later, distance);
         if self.times[later] - self.times[earlier] >= distance {

@@ -2,6 +2,11 @@
 //!
 //! A *relaxation* is a version of the program with more behaviour but fewer locations, on which a proof of safety is tried (see
 //! `relaxed.rs`).
+//!
+//! A *round* is one search for the properties that are still open, and its size is counted in *zones*, which are sets of timer
+//! values. The *reductions* are symmetry, which renames interchangeable clients and servers, and the merging of a thread's wake-up
+//! with its next step. The *product* is the program together with the monitors that detect violations. *Incidental* properties are
+//! monitored, but do not steer the search.
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -39,12 +44,12 @@ pub(super) struct Strategy {
     pub(super) fills_links: bool,
     /// Whether one violation is enough to answer the check.
     pub(super) needs_one: bool,
-    /// The search ends when all rounds together have this many.
+    /// The search ends when all rounds together have this many zones.
     pub(super) enough_zones: Option<usize>,
     pub(super) demand: Demand,
     /// A counterexample to try at the first probe.
     pub(super) sketch: Option<Arc<Sketch>>,
-    /// Whether it comes from a large search, so that this one is probably large too.
+    /// Whether the sketch comes from a large search, so that this search is probably large too.
     pub(super) expects_large: bool,
     /// See [`Hints::automata`](crate::Hints::automata).
     pub(super) automata: Option<Continuation>,
@@ -93,7 +98,8 @@ impl Strategy {
         strategy
     }
 
-    /// With several servers, symmetry saves more than merging does.
+    /// Turns off either the symmetry of clients or the merging of wake-ups. With several servers, symmetry saves more than merging
+    /// does, so it is kept.
     pub(super) fn drop_one_reduction(&mut self) {
         if self.symmetric.services.is_empty() {
             self.symmetric.clients.clear();

@@ -1,6 +1,12 @@
 //! The successors of a zone, under a chosen over-approximation.
 //!
 //! A *zone* is a set of possible values of the running timers in one location of the automaton.
+//!
+//! A *location* is a state of the model without the ages of its timers, and an *edge* is a step from one location to the next. An
+//! *action* is an event before its choices are made, and each way of making them gives an edge. An action's *guard* is the timer
+//! whose end it waits for. A timer's *window* is the range of ages at which the timer can end. A *half-open* timer is a lease,
+//! which is no longer valid at the instant at which it ends. In this file, a *clock* of a zone is the age of one timer. A thread in
+//! a *busy loop*, such as polling, has no deadline for its next step.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -157,9 +163,9 @@ impl Abstraction {
     ) -> Vec<(EdgeId, Zone)> {
         crate::cancel::checkpoint();
         automaton.note_growth();
-        // Most actions need this part, and then no copy of their own.
+        // Most actions need the part of the zone in which no lease has ended, and can share this copy of it.
         let before_expiries = self.enable(automaton, at, None, zone);
-        // Following an edge may execute actions of other locations, so all of this one's come first.
+        // Following an edge may execute actions of other locations, so all actions of this location are executed first.
         let mut enabled = SmallVec::<_, 16>::new();
         for action in self.tried_actions(automaton, at, zone) {
             let guard = automaton.actions(at)[action].guard;

@@ -1,4 +1,9 @@
 //! The earliest times for the edges of a path, as the least solution of its difference constraints.
+//!
+//! A *difference constraint* says that one event happens at least some time after another event. Each timer gives such constraints:
+//! the edge that waits for it cannot come too early, and no edge can come after its deadline. A deadline is *lifted* (ignored)
+//! while its thread is in a busy loop, such as polling. A *repetition* is one edge that stands for many rounds of such loops. A
+//! *half-open* timer is a lease, which is no longer valid at the instant at which it ends.
 
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::Nanos;
@@ -8,7 +13,7 @@ use super::automaton::{Automaton, INITIAL};
 use super::edge::EdgeId;
 use crate::hints::{Clocks, Loops};
 
-/// The gaps tried for a strict inequality. Coarse ones give readable times.
+/// The margins that are tried for a strict inequality, in nanoseconds. Large margins give readable times.
 pub(super) const GAPS: [Nanos; 3] = [1_000_000, 1_000, 1];
 
 /// The solver gives up after this many passes in each direction.
@@ -19,7 +24,7 @@ const MAX_PASSES: usize = 300;
 pub(super) struct Constraints {
     times: usize,
     pub(super) all: Vec<Constraint>,
-    /// The time at which each timer of the last location has started.
+    /// For each timer of the last location, the number of the event at which it has started.
     pub(super) starts: Vec<usize>,
 }
 
@@ -137,6 +142,8 @@ impl Constraints {
         constraints
     }
 
+    /// Requires `later` to be at least `distance` after `earlier`. To state an upper bound, swap the events and negate the
+    /// distance.
     pub(super) fn at_least(&mut self, earlier: usize, later: usize, distance: Nanos) {
         self.all.push(Constraint::new(earlier, later, distance));
     }
@@ -160,6 +167,7 @@ impl Constraints {
 
     /// The earliest solution with no time before these.
     pub(super) fn solve_from(&self, times: Vec<Nanos>, gap: Nanos) -> Option<Vec<Nanos>> {
+        // The only limit is that the start stays at time 0.
         self.solve_up_to(times, gap, (0, 0))
     }
 

@@ -1,6 +1,12 @@
 //! Restores the deadlines that acceleration lifted from a path, by inserting rounds of the busy loops.
 //!
 //! This is an exact zone search that may only take the path's next edge or an edge of one of its busy loops.
+//!
+//! A *busy loop* is a cycle that one thread can run alone, such as polling, and a *round* is one pass through that cycle. An
+//! *accelerated* path leaves those rounds out: it *lifts* (ignores) the deadline for the thread's next step instead. An *exact*
+//! path obeys all deadlines. A *location* is a state of the model without the ages of its timers, and an *edge* is a step from one
+//! location to the next. A *zone* is a set of possible ages of the timers. An *anchor* is a position of the path that the caller
+//! needs to find again in the result.
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
@@ -86,6 +92,7 @@ impl Accelerated<'_> {
             repetitions
                 .iter()
                 .rev()
+                // Each repetition is a position and the edge to insert there.
                 .for_each(|it| path.insert(it.0, it.1));
             let moved = |anchor: &usize| anchor + repetitions.partition_point(|it| it.0 < *anchor);
             let shortened = Accelerated {
@@ -112,6 +119,7 @@ impl Accelerated<'_> {
         // The extra clock is absolute time.
         let absolute = Window::until(earliest[self.path.len()]);
         let (mut paths, mut positions) = (Paths::default(), vec![0]);
+        // The search continues with the node that is furthest along the path, and then with the latest in time.
         let mut waiting = [(
             (0, 0, Reverse(paths.add(None))),
             (INITIAL, exact.initial(automaton, 1)),

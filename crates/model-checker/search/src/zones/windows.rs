@@ -1,4 +1,7 @@
 //! The windows of an automaton's timers in true time, in which pauses can have another length than the program's.
+//!
+//! A timer's *window* is the range of ages at which the timer can end. It depends on the *rates* (speeds) that are assumed for the
+//! clocks. Many states have the same list of timers, so the windows are computed once for each list and cached here.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -17,6 +20,7 @@ use super::rates::Rates;
 /// The windows are kept for this many choices of rates.
 const MAX_RATES: usize = 8;
 
+/// The windows of each list of timers, or `None` if they have not been computed yet.
 type ByList = Vec<Option<Rc<[Window]>>>;
 
 #[derive(Default)]
@@ -62,7 +66,8 @@ impl Windows {
         &self.lists[list]
     }
 
-    /// [`Rates::windows`] of a list of timers, which takes several divisions for each.
+    /// Returns [`Rates::windows`] of a list of timers. The result is cached, because computing it takes several divisions for each
+    /// timer.
     pub(super) fn at_rates(&self, program: &Program, list: usize, rates: &Rates) -> Rc<[Window]> {
         let mut all = self.at_rates.borrow_mut();
         let at = all

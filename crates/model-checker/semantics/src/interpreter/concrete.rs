@@ -2,6 +2,9 @@
 //! of any age, and a pause possible between any two steps.
 //!
 //! Its state space is infinite. [`Product`](super::Product) is the finite abstraction of the same interpreter.
+//!
+//! Counterexamples are replayed in this mode, so that they show the values that a real system would have. An *observation* is
+//! something that a step reports to the properties, such as a write or the grant of a lock.
 
 use std::sync::Arc;
 
@@ -34,6 +37,7 @@ pub struct Step {
     pub lines: Vec<(CodeId, Pc)>,
     /// The resulting state.
     pub after: State,
+    /// The most recent id that the execution has generated up to this step.
     latest_id: u16,
 }
 

@@ -2,6 +2,11 @@
 //!
 //! In a class with [keys](fencepost_language::transform::counter_keys), a raised counter is stored as
 //! key × [`KEY_STRIDE`] + rank.
+//!
+//! To *raise* a counter is to increment it. A *class* is a set of counters that are copied to or compared with each other. To keep
+//! the number of states finite, a search stores a counter's *rank*, its position in the order of the class's values. That is exact
+//! only while the counter that is raised is the highest. A class without ranks has a bound instead. *Keys* divide a class by the
+//! entries of a table, if counters of different entries are never compared.
 
 use fencepost_language::program::{ClassId, Expr, LockId, PathStep, Place, Program, Type};
 use fencepost_language::transform::counter_keys::{MAX_KEYS, MIXED_KEYS};
@@ -10,6 +15,7 @@ use super::cutoff::Cutoff;
 use super::run::{Fallible, Frame, Run};
 use super::state::Value;
 
+/// The size of the range of stored values that each key gets.
 const KEY_STRIDE: u16 = u16::MAX / (MAX_KEYS + 1);
 
 /// The part of a counter that encodes its key.
@@ -22,7 +28,7 @@ pub(super) fn key_offset(program: &Program, class: ClassId, number: u16) -> u16 
     }
 }
 
-/// Where a list of maxima has that of a counter's class and key. The first keys of all classes come first.
+/// The index of the maximum for a counter's class and key in a list of maxima. The first keys of all classes come first.
 fn maximum_index(program: &Program, class: ClassId, number: u16) -> usize {
     let key = key_offset(program, class, number) / KEY_STRIDE;
     usize::from(key) * program.classes.len() + usize::from(class)

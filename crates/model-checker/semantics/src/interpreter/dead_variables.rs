@@ -3,6 +3,10 @@
 //!
 //! [`fencepost_language::analysis::live_variables`] computes the dead set of each yield point. With
 //! [`keeps_everything`](super::Interpreter::keeps_everything), no variable is reset.
+//!
+//! A *yield point* is a place where a thread's step ends and other threads can run. `Code::rests` lists these places, each with the
+//! variables that are dead there. The observations `Forgot` and `Idle` let the properties likewise drop what they remember about a
+//! read or a grant that the client can no longer use.
 
 use std::borrow::Cow;
 
@@ -86,6 +90,7 @@ impl Run<'_> {
     }
 }
 
+/// The variables that are dead for a thread where it is now, or after it has stopped.
 fn dead_variables<'a>(run: &Run<'a>, id: ThreadId) -> Cow<'a, DeadVariables> {
     let (program, thread) = (run.program(), &run.state.threads[id]);
     if !thread.running {

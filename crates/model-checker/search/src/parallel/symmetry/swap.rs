@@ -1,4 +1,8 @@
 //! Exchanges two clients or two servers in the selected states of a batch.
+//!
+//! Symmetry reduction uses these exchanges to sort interchangeable clients and servers. An exchange swaps their own variables, and
+//! then renames every value that refers to them. A *batch* is a set of states that are processed together. `selection` has the
+//! indices of the states to change. The states are bit-packed, and a `Field` or a `Span` is a range of bits in one word.
 
 use std::cell::Cell;
 use std::hint::select_unpredictable;
@@ -28,7 +32,7 @@ impl Layout {
         }
         rename(&self.clients_in, names, states, selection);
         for reference in &self.ids_in {
-            // The numbers in a pool start at 1.
+            // Each client draws its ids from its own range, its pool. The numbers in a pool start at 1.
             let [ones, others] = names.map(|pool| reference.offset + pool * IDS_PER_POOL + 1);
             let is_in = |first: u16, id: u16| id.wrapping_sub(first) < IDS_PER_POOL - 1;
             let distance = others.wrapping_sub(ones);
@@ -92,6 +96,7 @@ fn exchange(ones: &[Span], others: &[Span], states: &mut Columns, selection: &[u
     }
 }
 
+/// Sorts the values of a list into ascending order.
 fn sort_list(list: &[Field], states: &mut Columns, selection: &[u8]) {
     for (place, one) in list.iter().enumerate() {
         for later in &list[place + 1..] {
@@ -101,7 +106,8 @@ fn sort_list(list: &[Field], states: &mut Columns, selection: &[u8]) {
     }
 }
 
-/// The spans must be equally wide. They may lie in the same word.
+/// Exchanges two spans in each selected state in which their values pass `test`. The spans must be equally wide. They may lie in
+/// the same word.
 #[inline]
 fn exchange_if(
     one: Span,

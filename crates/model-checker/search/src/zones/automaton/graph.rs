@@ -1,4 +1,8 @@
 //! [`Graph`]: what is known about the states of an automaton, whichever way they are represented.
+//!
+//! The automaton is the graph that is searched for a model with real durations. An *action* is an event before its choices are
+//! made, and each way of making them gives an edge. An edge's *effect* describes the edge apart from its source and target. A
+//! *cutoff* is a reason why a search may have missed executions or violations, such as a full connection.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -38,10 +42,12 @@ where
 /// What the execution of an action has shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Findings {
+    /// The cutoffs that the action has met, as a bit set.
     pub(super) cutoffs: u32,
-    /// Unless the store is shared with later searches, without the code that was known to be covered.
+    /// The lines that were executed. Code that was known to be covered is left out, unless the store is shared with later searches.
     pub(super) lines: Vec<(CodeId, Pc)>,
     pub(super) branches: Vec<(CodeId, Pc, bool)>,
+    /// A class of counters for which the action has shown that storing only their order is not exact.
     pub(super) inexact_ranks: Option<ClassId>,
 }
 
@@ -77,6 +83,7 @@ pub(super) struct Summary {
     /// The number of its list of timers.
     pub(super) timers: u32,
     pub(super) violated: CheckSet,
+    /// Whether the step that led to this state raised a model error.
     pub(super) is_mistake: bool,
 }
 

@@ -1,4 +1,10 @@
 //! Builds edges with the interpreter: lists the actions of a state, and executes one.
+//!
+//! A *location* is a state of the model without the ages of its timers, and an *edge* is a step from one location to the next. An
+//! *action* is an event before its choices are made, and each way of making them gives an edge. An action's *guard* is the timer
+//! whose end it waits for. A *wake-up* is the end of a thread's wait, and the search can merge it with the thread's next step. A
+//! timer has *slack* if its wake-up is postponed in this way. A state with `is_mistake` stands for a model error, and has no
+//! actions.
 
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::cutoff::Cutoffs;
@@ -12,7 +18,7 @@ use crate::zones::edge::Effect;
 use crate::zones::timer_tags::tag_timers;
 use crate::zones::wakeups;
 
-/// Saves time and memory, and has no effect on the graph.
+/// States and buffers that are reused between actions. The cache saves time and memory, and has no effect on the graph.
 pub(super) struct Cache {
     /// The state whose actions were last executed, with its highest counters.
     source: Option<(StateId, ProductState, Vec<u16>)>,

@@ -1,4 +1,7 @@
 //! What the interpreter and the compiled commands have in common when they execute an action.
+//!
+//! An *action* is an event before its choices are made, and each way of making them gives an edge. An *outcome* is such an edge
+//! before symmetry reduction has renamed the clients and servers of its target.
 
 use std::hash::BuildHasher;
 
@@ -56,10 +59,14 @@ pub(super) struct Outcome<State> {
 #[derive(Debug, PartialEq)]
 pub(super) struct Label {
     pub(super) event: Event,
+    /// The thread that the event wakes up, if any.
     pub(super) wakes: Option<ThreadId>,
+    /// The step that the woken thread takes in the same edge, if its wake-up is merged with that step.
     pub(super) then: Option<Event>,
+    /// A hash of the lines that were executed.
     pub(super) code: u64,
     pub(super) faults: u32,
+    /// The bits that liveness conditions test on this edge.
     pub(super) marks: u32,
 }
 

@@ -1,4 +1,8 @@
 //! A set of states that stores each distinct part once, as SPIN's collapse compression does.
+//!
+//! A state is stored as a *key*, a list of the numbers of its parts. Position 0 of a key has the *remainder*, which is whatever has
+//! no table of its own. Position 1 has the timers, and position 2 has the *memory*, the state of the monitors that detect
+//! violations. The threads, services, clients and links (the messages in flight on each connection) follow from position 3.
 
 use std::hash::Hash;
 use std::mem::take;
@@ -26,7 +30,7 @@ pub(super) struct States {
     links: Parts<Vec<Message>>,
 }
 
-/// The lists of a state that its remainder lacks.
+/// The lists that are taken out of a state to leave its remainder.
 struct Lists {
     timers: Vec<Timer>,
     threads: Vec<ThreadState>,
@@ -91,7 +95,8 @@ impl<T: Clone + Eq + Hash> Parts<T> {
     }
 }
 
-/// Comparing with a likely number is faster than hashing.
+/// Returns the number of a part, and stores the part if it is new. It tries `likely` first, because comparing is faster than
+/// hashing.
 fn number<T: Clone + Eq + Hash>(table: &mut Table<T>, part: &T, likely: Option<&u32>) -> u32 {
     if let Some(number) = likely.filter(|it| table[**it as usize] == *part) {
         return *number;

@@ -4,6 +4,9 @@
 //! grows beyond that size switches to the compiled commands. It switches back permanently if the commands meet a model error or
 //! a limit of their encoding. Both switches convert each location by executing the edge that first reached it, so the numbers
 //! of all locations and edges stay the same.
+//!
+//! The automaton is the graph that is searched for a model with real durations. A *location* is a state of the model without the
+//! ages of its timers, and an *edge* is a step from one location to the next.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

@@ -1,4 +1,10 @@
-//! The liveness properties of a round.
+//! Decides the liveness properties in a round, which is one search of the zone engine.
+//!
+//! A *lasso* is a counterexample to liveness: a path, the *stem*, followed by a cycle that repeats forever. The search includes
+//! some impossible executions, so a cycle that it finds is only a *candidate* until a lasso is built from it. A *probe* looks for
+//! lassos before the search is complete. The *reductions* are symmetry and the merging of wake-ups with steps, and to *lift* a
+//! candidate is to translate it to the automaton without reductions. An *incidental* property is monitored during a search for
+//! safety, but does not steer that search.
 
 use std::ops::ControlFlow::{self, Break, Continue};
 
@@ -10,7 +16,8 @@ use crate::findings::{Findings, Undecided};
 use crate::zones::{Answer, lifting, liveness, rates};
 
 impl Round<'_> {
-    /// Decides them on the complete over-approximation. `false` if one needs a round with fewer reductions.
+    /// Decides the liveness properties on the complete over-approximation. Returns `false` if a property needs a round with fewer
+    /// reductions.
     pub(super) fn decide_liveness(&mut self) -> bool {
         for property in self.asked.iter().filter(|it| it.is_liveness()) {
             let answer = liveness::decide(&mut self.automaton, property, &self.reach, &self.facts);
@@ -64,8 +71,8 @@ impl Round<'_> {
         }
     }
 
-    /// Looks for lassos among what has been explored. A round with reductions ends at its second probe whose candidates
-    /// yield none, or at its first if they cannot be lifted.
+    /// Looks for lassos among what has been explored. A round with reductions ends at the second probe whose candidates yield no
+    /// lasso, or at the first such probe if candidates cannot be lifted.
     pub(super) fn probe_liveness(&mut self) -> ControlFlow<()> {
         let is_last_try = self.has_candidate || !self.can_lift();
         for property in self.asked.iter().filter(|it| it.is_liveness()) {
@@ -89,7 +96,8 @@ impl Round<'_> {
         Continue(())
     }
 
-    /// With drift, most cycles need one clock at two rates. Trying them pays only while wake-ups are merged too.
+    /// Whether lifting is worth trying. With drift, most cycles need one clock at two rates, and trying them pays only while
+    /// wake-ups are merged too.
     fn can_lift(&self) -> bool {
         self.automaton.options.merges_wakeups
             || rates::drifting(self.automaton.program()).is_empty()

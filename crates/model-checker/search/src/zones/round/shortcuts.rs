@@ -1,4 +1,10 @@
 //! The relaxations that a round tries, to prove safety in fewer zones.
+//!
+//! A *round* is one search of the zone engine, and its size is counted in *zones*, which are sets of timer values. A *relaxation*
+//! is a version of the program with more behaviour but usually fewer states, so a proof of its safety also holds for the program.
+//! `Untimed` is the *slice*, the program without its timing, and `Unpaced` lets threads run at any pace. A *turn* limits how far a
+//! relaxation is searched before it is suspended. A network is *instant* if its messages take no time. *Incidental* properties are
+//! liveness properties that the round monitors on the side.
 
 use std::sync::Arc;
 
@@ -15,14 +21,16 @@ impl Round<'_> {
     /// Tries the relaxations that promise a smaller search. One that succeeds replaces the round's own search.
     pub(super) fn prove_relaxed(&mut self, safety: CheckSet, faults: u32) -> bool {
         let program = &self.automaton.product.world.program;
-        // User properties can read timers, and beliefs in either polarity.
+        // A user's own properties are excluded, because they can read timers, and can test both that a client believes that it
+        // holds the lock and that it does not.
         if safety.is_empty() || program.properties.selected.is_some() {
             return false;
         }
         let has_failed = !self.findings.violations.is_empty();
-        // What pauses break, the first one usually does. After one violation, this round is likely to find more.
+        // If pauses can violate a property, the first pause usually does. After one violation, this round is likely to find more.
         let is_settled = self.violated().is_empty() && (has_failed || faults > 1);
         let mut pauses = program.adversary.pauses.iter();
+        // Pauses without a limit on their number or length already let a thread run at any pace.
         let is_pace_free = pauses.any(|rule| rule.count.is_none() && rule.length.is_none());
         // Progress needs the timed automaton anyway, so a large relaxation would only add to it.
         let has_incidental = self.automaton.product.asked != self.asked;
@@ -42,12 +50,13 @@ impl Round<'_> {
             // With message delays, the slice is often larger than an automaton whose timing works.
             self.is_large().then_some(against_own)
         };
-        // With bounded pauses, the automaton with merged wake-ups is the smaller one.
+        // With bounded pauses, the automaton with merged wake-ups is smaller than this relaxation.
         let unpaced = (is_pace_free && is_settled).then_some(Turn::of(usize::MAX));
         untimed.is_some_and(|turn| self.prove_with(Relaxation::Untimed, safety, turn))
             || unpaced.is_some_and(|turn| self.prove_with(Relaxation::Unpaced, safety, turn))
     }
 
+    /// Whether this round or an earlier round has left out executions with too many messages in flight.
     fn fills_links(&self) -> bool {
         let cutoffs = &self.automaton.product.cutoffs;
         self.strategy.fills_links || cutoffs.contains(Cutoff::InFlightBound)
@@ -82,7 +91,7 @@ impl Round<'_> {
         false
     }
 
-    /// `None` if the relaxation cannot prove all these properties.
+    /// Starts the search of a relaxation. Returns `None` if the relaxation cannot prove all these properties.
     fn begin(&self, relaxation: Relaxation, safety: CheckSet) -> Option<Relaxed> {
         let program = match relaxation {
             Relaxation::Untimed => {

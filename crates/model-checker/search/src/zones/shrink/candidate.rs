@@ -1,4 +1,8 @@
 //! A [`Candidate`]: an accelerated path to the goal, with the estimated cost of its execution.
+//!
+//! Shrinking edits a counterexample and keeps the cheapest candidate. A *busy loop* is a cycle that one thread can run alone, such
+//! as polling, and a *round* is one pass through that cycle. An *accelerated* path leaves those rounds out, so their cost has to be
+//! estimated. A *clock error* is a clock that drifts or starts with an offset.
 
 use fencepost_document::collections::IntoTree;
 use fencepost_language::program::clocks::Rate;
@@ -11,10 +15,11 @@ use crate::zones::automaton::Automaton;
 use crate::zones::busy_waits::{self, BusyWait};
 use crate::zones::edge::EdgeId;
 
-/// An exact clock is worth one more fault in this many. Drift often saves one of a long run of lost messages.
+/// A candidate with fewer clock errors may have one more fault for every this many faults. Drift often saves one of a long run of
+/// lost messages.
 const FAULTS_PER_CLOCK: u64 = 10;
 
-/// Fewer faults or clock errors are worth this many more steps, or twice the steps.
+/// A candidate with fewer faults or clock errors may have this many more steps, or twice the steps if that is more.
 const EXTRA_STEPS: u64 = 100;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -47,7 +52,7 @@ pub(super) struct Candidate {
 }
 
 impl Candidate {
-    /// `None` if no times fit the path.
+    /// Returns `None` if no times fit the path.
     pub(super) fn new(
         automaton: &mut Automaton,
         path: &[EdgeId],
@@ -91,7 +96,7 @@ impl Candidate {
     }
 }
 
-/// The number of clocks that drift, plus that of the offsets which the first event of a path chooses.
+/// The number of clocks that drift, plus the number of clocks to which the first event of a path gives an offset.
 pub(super) fn clock_errors(product: &Product, first: Option<&Event>, rates: &[Rate]) -> usize {
     let begin = first.filter(|it| matches!(it, Event::Begin { .. }));
     let begun = begin.and_then(|it| product.step(&product.initial(), it).ok());

@@ -2,6 +2,11 @@
 //!
 //! It edits the accelerated path, whose length does not depend on the rounds of busy loops, and keeps each edit after
 //! which a cheaper path reaches the goal. Its effort is a count, so the result is deterministic. No proof depends on it.
+//!
+//! A *busy loop* is a cycle that one thread can run alone, such as polling, and a *round* is one pass through that cycle. An
+//! *accelerated* path leaves those rounds out, and a *witness* is a concrete execution with all its steps and times. A *script*
+//! describes the events of a path so that they can be replayed after an edit. Effort is counted in *zones*, the sets of timer
+//! values that a replay computes.
 
 mod candidate;
 mod edits;
@@ -40,7 +45,7 @@ const BUILD_COST: usize = 4_000;
 type Build<'a> = &'a dyn Fn(&mut Automaton, &[EdgeId], &Clocks) -> Option<Witness>;
 type IsGoal<'a> = &'a dyn Fn(&Automaton, LocationId) -> bool;
 
-/// An execution that reaches the goal, and is no worse than this one.
+/// Returns an execution that reaches the goal and is no worse than `found`.
 pub(super) fn improve(product: &Product, found: Witness, is_goal: IsGoal<'_>) -> Witness {
     let origin = found.origin.as_ref().filter(|_| !found.is_shrunk);
     let shrunk = origin.and_then(|it| finite(product, it, is_goal));
@@ -105,8 +110,8 @@ pub(super) fn in_own_automaton(
     (is_exact && automaton.inexact_ranks.is_none()).then_some(witness)
 }
 
-/// Shrinks a path, and builds its execution. Acceleration can leave the result without one. The path is then shrunk
-/// again, and each edit is kept only if it has an execution.
+/// Shrinks a path, and builds its execution. Because of acceleration, the shrunk path may not have an execution. The path is then
+/// shrunk again, and each edit is kept only if it has an execution.
 pub(super) fn smallest(
     automaton: &mut Automaton,
     path: &[EdgeId],

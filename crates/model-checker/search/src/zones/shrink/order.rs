@@ -1,5 +1,10 @@
 //! Reorders a counterexample so that it tells one story: a client gets the lock and begins its work, it loses the lock, the
 //! other clients do their work, and the first client causes the violation.
+//!
+//! That first client is the *former holder*. A *script* lists the events of a path as *entries*, which can be reordered and
+//! replayed. The *opening* is what happens before the clients begin their work, and the *ending* is the former holder's last
+//! entries. A *cut* is the position at which the ending begins. Effort is counted in *zones*, the sets of timer values that a
+//! replay computes.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -46,8 +51,8 @@ struct Attempt {
     rest: usize,
 }
 
-/// An execution in which the client that has lost the lock does the harm last, if `build` accepts one. Where the harm
-/// needs a last step of the new holder, the former one acts just before that.
+/// Returns an execution in which the client that has lost the lock causes the violation last, if `build` accepts such an execution.
+/// If the violation needs a last step of the new holder, the former holder acts just before that step.
 pub(super) fn former_holder_last(
     automaton: &mut Automaton,
     found: &Candidate,
@@ -62,7 +67,7 @@ pub(super) fn former_holder_last(
     let (mut attempts, mut tried) = (Vec::new(), HashSet::new());
     let mut cuts = Vec::from_iter((0..parts.own.len()).rev().take(MAX_CUTS));
     if parts.pause.is_none() {
-        // A client that is still in its wait leaves the others more time than one whose next step is due.
+        // A client that is still in its wait leaves the others more time than a client whose next step is due.
         cuts.order_by(|cut| !matches!(entries[parts.own[*cut]].action, ActionKey::Expiry(_)));
     }
     for rest in 0..MAX_CUTS.min(parts.others.len()) {
@@ -113,7 +118,7 @@ fn writes(automaton: &Automaton, path: &[EdgeId]) -> usize {
         .count()
 }
 
-/// The client that has acted as holder under the last grant but one.
+/// The client that believed that it held the lock under the second-to-last grant, counting one grant for each client.
 fn former_holder(automaton: &Automaton, path: &[EdgeId]) -> Option<ClientId> {
     let (mut granted, mut held) = (BTreeMap::new(), BTreeMap::new());
     for (position, edge) in path.iter().enumerate() {

@@ -1,4 +1,9 @@
 //! A [`Script`]: the events of a path, described so that they can be recognised after others have been removed.
+//!
+//! Shrinking a counterexample edits its script and replays the result. A *location* is a state of the model without the ages of its
+//! timers, and an *edge* is a step from one location to the next. An *action* is an event before its choices are made, and each way
+//! of making them gives an edge. An *entry* of a script names an action and remembers which outcome it had. A *busy loop* is a
+//! cycle that one thread can run alone, such as polling.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +30,7 @@ pub(super) struct Entry {
     pub(super) action: ActionKey,
     /// The thread that takes the event, or to which it happens.
     pub(super) thread: Option<ThreadId>,
-    /// Whether any outcome without a fault replaces that of the edge.
+    /// Whether a replay takes any outcome without a fault, instead of the outcome of `edge`.
     pub(super) omits_fault: bool,
 }
 
@@ -33,7 +38,7 @@ pub(super) struct Entry {
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(super) enum ActionKey {
     Step(ThreadId, Pc),
-    /// With the link.
+    /// The delivery of a message, identified by the link on which it travels.
     Delivery(Option<usize>),
     Expiry(Site),
     Other(Event),
@@ -74,7 +79,8 @@ impl Entry {
         }
     }
 
-    /// Whether an edge of this entry's action has its outcome. The code tells a grant from a refusal.
+    /// Whether an edge of this entry's action has the entry's outcome. The executed code is compared too, because it distinguishes
+    /// a granted request from a rejected request.
     pub(super) fn has_outcome(&self, automaton: &Automaton, edge: &Edge) -> bool {
         let own = &automaton.edges[self.edge];
         if self.omits_fault || matches!(self.action, ActionKey::Expiry(_)) {

@@ -2,6 +2,10 @@
 //!
 //! A compiled state has the same actions and outcomes as the interpreter's state, in the same order, and `tests` compares
 //! the two edge by edge. Only the choice of a representative among symmetric states differs.
+//!
+//! The edges belong to the timed automaton, the graph that is searched for a model with real durations. An *action* is an event
+//! before its choices are made, and each way of making them gives an edge. With symmetry reduction, states that differ only in the
+//! names of interchangeable clients or servers are stored once, as a *representative*.
 
 mod execute;
 mod rules;
@@ -69,6 +73,7 @@ impl Machine {
         thread.places[usize::from(self.vectors.slot(state, thread.location))].pc
     }
 
+    /// The bits that liveness conditions test in a state.
     pub(super) fn facts(&mut self, graph: &Graph, state: StateId) -> u64 {
         self.load(graph, state);
         self.rules.timed.rules.facts(&self.source.slots)
@@ -155,6 +160,7 @@ impl Machine {
             let mut to = self
                 .vectors
                 .insert(&target, Some((from, &self.source)), graph);
+            // If the interpreter had stored this state in another order, the edge leads to that stored representative instead.
             if graph.actions(to).is_none()
                 && let Some((symmetry, permutation)) = symmetry.zip(self.representatives.get(&to))
             {

@@ -2,6 +2,9 @@
 //!
 //! Symmetry reduction sorts the members by these signatures. Any signatures are sound, because the sorting only chooses
 //! a permutation. Better signatures leave fewer representatives of the symmetric states.
+//!
+//! A *domain* is the set of clients, or the servers of one service, and its *members* are those clients or servers. A *slot* is one
+//! variable of a state. A member's *signature* is a sum of hashes of the slots that belong to the member or mention it.
 
 use std::collections::HashMap;
 use std::hash::BuildHasher;
@@ -102,6 +105,8 @@ impl Place {
             }
         };
         let owner = self.owner.map(usize::from);
+        // A slot that names a member contributes to that member and to the slot's owner. Bit 0 of the detail distinguishes these
+        // two roles, and bit 1 says whether the owner names itself.
         let mut mention = |member: u16, number: u16| {
             let member = Some(usize::from(member));
             let detail = u64::from(number) << 2 | u64::from(member == owner) << 1;
@@ -122,7 +127,8 @@ impl Place {
     }
 }
 
-/// The member of a domain that an owner names, and the rest of the owner without the names that a signature ignores.
+/// Splits the owner of a slot into the member of the domain that it names, if any, and the rest. In the rest, the names that a
+/// signature ignores are replaced by 0.
 fn split(owner: Owner, domain: &Domain) -> (Option<u8>, Owner) {
     let anyone = ClientId(0);
     match (owner, domain) {
