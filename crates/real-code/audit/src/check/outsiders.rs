@@ -1,4 +1,8 @@
-//! Releases and writes of a client that lacks the lock, while another client holds it.
+//! Finds the releases and writes that a client makes without having the lock, while another client holds it.
+//!
+//! Such a call is an *intrusion*. In this file, a *hold* is either a lease or a *belief*, which is a period in which a client acts
+//! as the holder. A *rival* is any other client. The *skew* is the most by which the clocks of two hosts can differ. A *tolerated*
+//! finding is reported, but does not fail the audit.
 
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
@@ -40,7 +44,7 @@ pub(super) fn find(timeline: &Timeline<'_>, lock: &Lock) -> Vec<Intrusion> {
 /// acquired the lock in a line that was left out.
 pub(super) fn unread_grants(lock: &Lock, releases: &[Unpaired], found: &mut Collector<'_>) {
     let timeline = found.timeline;
-    // If there are unmapped lines with a lease, a lock or a token, the reading that includes them decides.
+    // Lines that `--map` does not translate may have a lease, a lock or a token. If so, a second check with those lines decides.
     let is_needed = !releases.is_empty() && timeline.history.unmapped.is_empty();
     let advice = timeline.history.advice_on_other_lines.as_ref();
     let Some(advice) = advice.filter(|_| is_needed) else {
@@ -64,7 +68,7 @@ pub(super) fn unread_grants(lock: &Lock, releases: &[Unpaired], found: &mut Coll
     }
 }
 
-/// The holds of a lock, with the latest ends among the holds before each.
+/// The holds of a lock, sorted by their starts. `prefixes[n]` has the latest ends among the first `n` holds.
 struct Holds {
     spans: Vec<Span>,
     prefixes: Vec<Longest>,

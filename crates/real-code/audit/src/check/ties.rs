@@ -1,3 +1,7 @@
+//!
+//! Such events are *tied*. They keep the order of their lines if a client can take its steps in that order. Otherwise they are put
+//! in the order of the usual *cycle*: acquire, hold, drop and release. `hold` and `drop` say that the client starts and stops acting
+//! as the holder. The code compares values of `Op`, whose variants are declared in the order of this cycle.
 //! Orders the events of one client that a coarse clock has given the same time.
 
 use std::collections::{BTreeMap, VecDeque};
@@ -7,8 +11,7 @@ use crate::event::{Op, Outcome};
 use crate::history::Id;
 use crate::time::{FOREVER, Nanos};
 
-/// Tied events keep the order of their lines if a client can take its steps in that order. Otherwise they follow the
-/// cycle of acquire, hold, drop and release. The events must be sorted by time and line.
+/// Reorders the tied events of one client. The events must be sorted by time, and then by line.
 pub(super) fn order(timeline: &Timeline<'_>, default_ttl: Option<Nanos>, events: &mut [Id]) {
     let interval = |id: Id| (timeline.start(id), timeline.end(id));
     let steps = || {
@@ -20,6 +23,7 @@ pub(super) fn order(timeline: &Timeline<'_>, default_ttl: Option<Nanos>, events:
     if count + 1 == events.len() {
         return;
     }
+    // An `Id` grows with the line. If most later events stand on earlier lines, the file lists its newest event first.
     let is_newest_first = 2 * steps().filter(|it| it[0] > it[1]).count() > count;
     let mut state = State {
         is_new: true,
@@ -44,6 +48,7 @@ pub(super) fn order(timeline: &Timeline<'_>, default_ttl: Option<Nanos>, events:
     }
 }
 
+/// What a client's events so far say about its lock.
 #[derive(Clone, Copy)]
 struct State {
     /// Whether the client has taken no step in the cycle.
@@ -59,7 +64,7 @@ struct State {
 }
 
 impl State {
-    /// Takes a step, and returns whether it is a usual one in this state.
+    /// Applies an event, and returns whether the event is usual in this state.
     fn step(&mut self, timeline: &Timeline<'_>, id: Id) -> bool {
         let (record, start) = (timeline.record(id), timeline.start(id));
         let may_be_free = self
@@ -111,6 +116,7 @@ fn is_in_cycle(timeline: &Timeline<'_>, id: Id) -> bool {
     }
 }
 
+/// Puts tied events into the order of the cycle, continuing after the client's `last` step.
 fn follow_cycle(timeline: &Timeline<'_>, mut last: Op, tied: &mut [Id]) {
     let op = |id: &Id| timeline.record(*id).op;
     tied.sort_by_key(|id| timeline.record(*id).token());
@@ -123,6 +129,7 @@ fn follow_cycle(timeline: &Timeline<'_>, mut last: Op, tied: &mut [Id]) {
             _ => uses.push(id),
         }
     }
+    // Take the next operation after `last` in the cycle. If there is none, start the cycle again.
     while let Some((next, queue)) =
         (queues.iter_mut().filter(|it| !it.1.is_empty())).min_by_key(|it| *it.0 <= last)
     {

@@ -1,4 +1,9 @@
-//! Signs that logs without a zone are in different ones. That moves their holds, which hides an overlap or makes one up.
+//! Looks for signs that logs which do not state a time zone were written in different zones.
+//!
+//! A wrong zone moves a client's *holds* (the periods in which it acts as the holder), which can hide an overlap or make one up.
+//! There are two signs. A *candidate*, which is a client that waits for the lock, gets a free lock only much later. Or the leases of
+//! two clients, computed from the expiry times that they log, differ by as much as two zones can. Either sign is reported as a
+//! possible `belief-overlap`.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -25,7 +30,7 @@ pub(super) fn find(lock: &Lock, found: &mut Collector<'_>) -> BTreeMap<Name, usi
     expiries(&holds, found)
 }
 
-/// A candidate that waits for a free lock soon gets it.
+/// Reports a candidate that waits a long time for a free lock without logging an error. It should have got the lock soon.
 fn waits(holds: &[&Span], found: &mut Collector<'_>) {
     let timeline = found.timeline;
     for &[old, new] in holds.array_windows() {
@@ -52,8 +57,9 @@ fn waits(holds: &[&Span], found: &mut Collector<'_>) {
     }
 }
 
-/// The holders of a lock usually ask for the same lease, and state its expiry with a zone. A difference is thus one of
-/// zones, or a changed lease. It does not matter which if there is no overlap either way.
+/// Compares the lengths of the clients' leases. The holders of a lock usually ask for the same lease, and state its expiry with a
+/// zone. A difference therefore means either different zones or a changed lease. It does not matter which, if there is no overlap
+/// either way.
 fn expiries(holds: &[&Span], found: &mut Collector<'_>) -> BTreeMap<Name, usize> {
     let timeline = found.timeline;
     let mut leases = BTreeMap::new();
@@ -64,7 +70,7 @@ fn expiries(holds: &[&Span], found: &mut Collector<'_>) -> BTreeMap<Name, usize>
     }
     let mut leases = Vec::from_iter(leases.into_values());
     leases.sort_by_key(|(lease, _)| *lease);
-    // How far the clock of each zone is behind that of the first.
+    // How far the clock of each zone is behind the clock of the first zone.
     let mut lags = vec![0];
     let (mut zones, mut differences, mut previous) = (BTreeMap::new(), Vec::new(), None);
     for (longer, old) in leases {
@@ -73,6 +79,7 @@ fn expiries(holds: &[&Span], found: &mut Collector<'_>) -> BTreeMap<Name, usize>
             && ZONE_DIFFERENCES.contains(&difference)
             && let Some(hold) = without_zone(timeline, old, new)
         {
+            // Round the difference to the nearest quarter of an hour.
             let minutes = (difference + 15 * MINUTE / 2) / (15 * MINUTE) * 15;
             lags.push(lags[lags.len() - 1] + minutes * MINUTE);
             differences.push((old, new, hold, difference, minutes));
@@ -126,7 +133,7 @@ fn lease(timeline: &Timeline<'_>, hold: &Span) -> Option<Nanos> {
     Some(extent.expiry?.saturating_sub(hold.from.time))
 }
 
-/// One of two clients' holds whose times have no zone.
+/// If the two holds belong to different clients, returns a hold whose times do not have a zone.
 fn without_zone<'a>(timeline: &Timeline<'_>, old: &'a Span, new: &'a Span) -> Option<&'a Span> {
     let client = |it: &Span| timeline.client_name(it.first);
     let clients = &timeline.history.clients_without_zone;

@@ -1,4 +1,7 @@
-//! The closing block of an audit, and that of each property in a CI report.
+//! Builds the closing block of an audit, and the block of each property in a CI report.
+//!
+//! The closing block is the end of a report, with the result and the fields `Cause`, `Scope` and `Next`. A *finding* is one certain
+//! or possible violation of a property. The *deciding* properties are the properties that fail the audit or leave it undecided.
 
 use fencepost_document::wording::counted;
 use fencepost_output::Conclusion;
@@ -8,7 +11,7 @@ use super::Audit;
 use super::findings::{counts, place, rounded, summary, with_spaced_units};
 use crate::{Finding, PropertyResult};
 
-/// A longer assumption is shown only beside a pass, or with `--verbose`.
+/// An assumption with more bytes than this is shown only if the audit passes, or with `--verbose`.
 const SHORT_ASSUMPTION: usize = 60;
 
 /// The first finding of the deciding property that is closest to the data.
@@ -100,7 +103,7 @@ fn assumptions(audit: &Audit, shows_all: bool) -> String {
     text + "."
 }
 
-/// What was understood, so that a wrong field or unit shows.
+/// Summarises what was read from the logs, so that the user can notice a wrong field or unit.
 fn contents(audit: &Audit) -> String {
     let summary = &audit.summary;
     let counts = [

@@ -1,4 +1,8 @@
-//! An audit as JUnit test cases and as GitHub annotations.
+//! Renders an audit as JUnit test cases and as GitHub annotations.
+//!
+//! A property is *asked* if the history has the fields that are needed to check it. A *finding* is one certain or possible
+//! violation, and its *culprit* is the event at which it is reported. An *empty check* is an audit in which no property could be
+//! asked.
 
 use std::path::Path;
 use std::time::Duration;
@@ -58,7 +62,7 @@ fn outcome(audit: &Audit, result: &PropertyResult) -> Outcome {
         .outcome(result.verdict.name(), &findings::all(audit, result, first))
 }
 
-/// An error at each violation that is shown, and a warning at each possible one. Notes get none.
+/// Renders an error at each violation that is shown, and a warning at each possible violation. Tolerated findings get no annotation.
 #[must_use]
 pub fn annotations(audit: &Audit, base: &Path) -> String {
     let mut output = String::new();
@@ -95,6 +99,7 @@ pub fn error_annotation(file: &str, error: &Error, base: &Path) -> String {
         .render(base)
 }
 
+/// Returns the file, line and column of an annotation.
 fn position<'a>(place: Option<&'a Place>, fallback: &'a str) -> (&'a str, usize, usize) {
     let file = place.and_then(|it| it.file.as_deref()).unwrap_or(fallback);
     (file, place.map_or(1, |it| it.line as usize), 1)

@@ -1,4 +1,7 @@
-//! The findings of an audit and their events, in words.
+//! Puts the findings of an audit, and their events, into words.
+//!
+//! A *finding* is one certain or possible violation of a property, with the events that show it. An event is identified by its index
+//! in the history. The audit's `origin` is the time that is shown as zero.
 
 use fencepost_document::wording::counted;
 use fencepost_escape::printable;
@@ -14,7 +17,7 @@ pub(super) fn duration(nanos: Nanos) -> String {
     }
 }
 
-/// For a length that no verdict depends on: from a second on, whole milliseconds.
+/// Formats a length that no verdict depends on. A length of a second or more is rounded to whole milliseconds.
 pub(super) fn rounded(nanos: Nanos) -> String {
     const MILLISECOND: Nanos = 1_000_000;
     if (1000 * MILLISECOND..FOREVER).contains(&nanos) {
@@ -63,7 +66,7 @@ pub fn title(result: &PropertyResult) -> String {
     }
 }
 
-/// What happened in each finding, and its lines. The closing block tells what happened in `cause`.
+/// Describes each finding and lists its events. For `cause`, only the events are listed, because the closing block describes it.
 pub(super) fn all(audit: &Audit, result: &PropertyResult, cause: Option<&Finding>) -> String {
     let findings = result.findings.iter().map(|it| {
         if Some(it) == cause {

@@ -1,4 +1,7 @@
 //! The JSON report of an audit.
+//!
+//! A *finding* is one certain or possible violation of a property. A *term* is one period in which a client held a lock. A *near
+//! miss* is a measure of how close the history came to a violation, such as the shortest lease that was left at a write.
 
 use fencepost_document::collections::IntoTree;
 use serde::{Serialize, Serializer};
@@ -46,7 +49,7 @@ pub fn report(audit: &Audit) -> String {
     text.expect("all keys are strings") + "\n"
 }
 
-/// A log can have millions of terms, so each is converted only while it is written.
+/// A top-level field of the report. A log can have millions of terms, so each term is converted only while it is written.
 enum Field<'a> {
     Terms(&'a Audit),
     Other(&'a Value),

@@ -1,4 +1,9 @@
 //! `fencepost audit`: what the verdicts on a recorded history mean for the exit code, and its reports.
+//!
+//! A *history* is the list of events that were read from the logs. A property is *asked* if the history has the fields that are
+//! needed to check it, and a *finding* is one certain or possible violation. Findings do not fail the audit if the user has
+//! *accepted* their property, or if the result is a *note*, which the checker itself tolerates. For example, two clients may both
+//! believe that they hold the lock, but the store has rejected the late write. Such a result is called *fenced*.
 
 mod answer;
 pub mod ci;
@@ -32,7 +37,7 @@ pub struct Request {
     pub dialect: Dialect,
     /// The most by which two clocks differ.
     pub skew: Option<String>,
-    /// The lease of grants that state none.
+    /// The length of the lease for grants that do not state it.
     pub ttl: Option<String>,
     /// The properties to report. If empty, all are.
     pub properties: Vec<Property>,
@@ -59,7 +64,7 @@ impl Request {
     /// Reads and checks the history.
     ///
     /// # Errors
-    /// If a file cannot be read, an option does not fit it, or it lacks the fields for a named property.
+    /// If a file cannot be read, an option does not fit it, or it does not have the fields for a named property.
     pub fn run(self) -> Result<Audit, Error> {
         let files: Vec<String> = self.files.iter().map(|it| name(it)).collect();
         let mut reader = Reader::new(self.unit, self.dialect);
@@ -98,7 +103,7 @@ impl Request {
         }
         if !self.properties.is_empty() {
             (report.properties).retain(|it| self.properties.contains(&it.property));
-            // A fence does not excuse a property that the user asks for by name.
+            // A write that the store rejected does not excuse a property that the user asks for by name.
             for result in &mut report.properties {
                 result.is_note &= result.property == Property::UnlockedWrite;
             }
@@ -124,7 +129,8 @@ fn name(path: &Path) -> String {
 }
 
 impl Audit {
-    /// A violation fails the audit, and so does an empty one. A possible violation leaves it undecided.
+    /// A violation fails the audit, and so does a history in which nothing could be checked. A possible violation leaves it
+    /// undecided.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
         let conclusions = self.asked().map(|it| self.conclusion_of(it));
@@ -140,7 +146,7 @@ impl Audit {
         }
     }
 
-    /// The properties that fail the audit, or else those that leave it undecided.
+    /// The properties that fail the audit, or else the properties that leave it undecided.
     fn deciding(&self) -> impl Iterator<Item = &PropertyResult> {
         let overall = self.conclusion();
         self.asked()

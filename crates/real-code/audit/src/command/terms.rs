@@ -1,4 +1,7 @@
-//! The table of who held each lock when.
+//! Renders the table of who held each lock when.
+//!
+//! A *term* is one period in which a client held a lock. The client certainly held it between `from` and `until`, and may have held
+//! it for longer, between `possibly_from` and `possibly_until`.
 
 use fencepost_document::collections::OrderBy;
 use fencepost_document::wording::counted;

@@ -1,4 +1,8 @@
-//! The text report of an audit.
+//! Renders the text report of an audit.
+//!
+//! A *finding* is one certain or possible violation of a property. A property is *not asked* if the history does not have the fields
+//! to check it. A *term* is one period in which a client held a lock, and a *near miss* measures how close the history came to a
+//! violation.
 
 use fencepost_escape::printable;
 use fencepost_output::Conclusion;
@@ -15,7 +19,8 @@ pub fn report(audit: &Audit, color: bool, verbose: bool) -> String {
     let paint = Paint { color };
     let mut text = heading(audit, paint) + "\n";
     if audit.empty_check().is_none() {
-        // Nobody can add the missing fields to the log of a library.
+        // A report with terms comes from the log of a library or server, to which the user cannot add the missing fields. It
+        // therefore leaves out the properties that were not asked.
         let is_shown = |it: &&PropertyResult| {
             verbose || audit.report.terms.is_empty() || it.verdict != Verdict::NotAsked
         };

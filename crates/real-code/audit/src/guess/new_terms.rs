@@ -1,4 +1,11 @@
-//! Tries a repeated `hold` as the start of a new term. A leader that has crashed logs no end before its next election.
+//! Checks whether a repeated `hold` event could be the start of a new term, and not the continuation of the old term.
+//!
+//! A *term* is one period in which a client acts as the holder, which `hold` begins and `drop` ends. A leader that crashes does not
+//! log an end before its next election. Its two terms then look like one long term, which overlaps the term of the leader in
+//! between.
+//!
+//! The history is therefore judged in two *readings*: as it is, and with a new term at each such `hold`. A finding that depends on
+//! the reading is only *possible*. A `Judge` is the function that checks one reading.
 
 use std::collections::HashMap;
 
@@ -8,7 +15,7 @@ use crate::event::{Op, Outcome};
 use crate::history::{Begins, History, Name, Record};
 use crate::report::Report;
 
-/// A holder that repeats its line this often, without a rival in between, logs it periodically.
+/// A holder that repeats its `hold` this many times, without another client in between, is taken to log the line periodically.
 const PERIODIC: usize = 2;
 
 /// A hold without a logged end.
@@ -70,6 +77,7 @@ fn may_start_term(history: &History, record: &Record) -> bool {
 /// held the lock in between.
 fn possible_starts(history: &History) -> Vec<usize> {
     let (records, only_lock) = (&history.records, history.only_lock());
+    // Each candidate start is collected with a flag that says whether the other client had logged the end of its hold.
     let has_calls = records.iter().any(|record| record.op == Op::Acquire);
     let mut order = Vec::from_iter(records.iter().enumerate());
     order.sort_by_key(|(_, record)| record.start);
@@ -111,7 +119,7 @@ fn possible_starts(history: &History) -> Vec<usize> {
         };
         open.insert(holder, hold);
     }
-    // Two clients that log a periodic line in turn both act as holder.
+    // If the line is periodic and two clients log it in turn, both really act as the holder, so these lines do not start new terms.
     starts.retain(|(_, has_rival_ended)| *has_rival_ended || !is_periodic);
     Vec::from_iter(starts.into_iter().map(|(start, _)| start))
 }

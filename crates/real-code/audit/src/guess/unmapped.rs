@@ -1,4 +1,11 @@
-//! Tries the events that `--map` leaves out as calls to the lock, if they have a lease, a lock or a token.
+//! Checks whether the verdicts depend on log lines that `--map` does not translate.
+//!
+//! An *unmapped* line has an event name that the audit does not know, but also has a lease, a lock or a token, so it may be a call
+//! to the lock. The history is judged in several *readings*: without these lines, with them as acquisitions or renewals, and with
+//! them as the ends of grants. To *doubt* a finding is to make it only *possible*, because the readings disagree about it. A `Judge`
+//! is the function that checks one reading.
+//!
+//! The unmapped lines are indexed after the events, so an index from `history.len()` on is an unmapped line.
 
 use std::collections::HashMap;
 

@@ -1,4 +1,7 @@
 //! The dialect of a log: how its names, units and time zones differ from Fencepost's own format, as the user has stated them.
+//!
+//! An *alias* is one entry of `--map`. A field is identified by its index in `NAMES`, and a *key* is a name as the log writes it. A
+//! *profile* is a set of rules that turn the lines of a library's own log into events.
 
 use std::collections::BTreeMap;
 use std::str::FromStr;
@@ -21,9 +24,9 @@ pub struct Dialect {
     pub zone: Option<Zone>,
     /// The time zones of single files, by file name. An entry overrides `zone`.
     pub file_zones: BTreeMap<String, Zone>,
-    /// Lines that show a restart, beside those that the profile knows.
+    /// Lines that show a restart, in addition to the lines that the profile knows.
     pub restarts: Vec<Restart>,
-    /// The profile that reads them. By default, a built-in one reads the files that have no events with an `op`.
+    /// The profile that reads the files. By default, a built-in profile reads the files that have no events with an `op`.
     pub profile: Option<Profile>,
     /// The step to which their times are rounded. By default, it is inferred.
     pub precision: Option<Nanos>,
@@ -120,7 +123,7 @@ impl Dialect {
     }
 
     pub(super) fn is_op(&self, key: &str) -> bool {
-        // Every key of every line is asked, and few end like `op`.
+        // This runs for every key of every line, and few keys end like `op`, so the last character is tested first.
         let may_be_op = !self.aliases.is_empty() || key.ends_with(['p', 'P', '-', '_', ' ']);
         may_be_op && self.fields(key).any(|it| it == OP)
     }
@@ -145,7 +148,7 @@ impl Dialect {
         self.meanings(word).any(|it| it == Meaning::Skip)
     }
 
-    /// Whether the log has its own words for events, so that an unknown one is no mistake.
+    /// Whether the log has its own words for events, so that an unknown word is not a mistake.
     pub(super) fn has_own_events(&self) -> bool {
         self.aliases
             .iter()
