@@ -21,7 +21,7 @@ pub(super) const TOO_MANY_FIELDS: &str =
 pub(super) enum Scalar<'a> {
     #[default]
     Absent,
-    /// A blank JSON string. It counts as absent, but version 0.3 took it for a name.
+    /// A blank JSON string. It counts as absent, but version 0.3 treated it as a name.
     Empty,
     Integer(i128),
     Float(f64),
@@ -30,7 +30,7 @@ pub(super) enum Scalar<'a> {
     /// The text of a JSON object.
     Object(Cow<'a, str>),
     Array(Cow<'a, str>),
-    /// What is wrong with it. That is an error only if the field is read.
+    /// A value that cannot be read, with the reason. This is an error only if the field is used.
     Defective(&'static str),
 }
 
@@ -43,7 +43,7 @@ impl<'a> Scalar<'a> {
         }
     }
 
-    /// A value in a format that has no types.
+    /// Reads a value from a format that has no types, such as a cell of a CSV file.
     pub(super) fn of_cell(text: Cow<'a, str>) -> Scalar<'a> {
         if text.trim().is_empty() || NULLS.iter().any(|it| it.eq_ignore_ascii_case(&text)) {
             return Scalar::Absent;
@@ -94,7 +94,7 @@ impl<'a> Scalar<'a> {
         }
     }
 
-    /// The value as a pattern sees it.
+    /// The value as the text against which a profile's pattern is matched.
     pub(super) fn text(&self) -> Cow<'_, str> {
         match self {
             Scalar::Object(text) | Scalar::Array(text) => Cow::Borrowed(text),

@@ -1,4 +1,9 @@
-//! Separates lines whose line break is lost, as when two processes write to one file.
+//! Finds where two log lines have been joined because a line break was lost, as when two processes write to one file.
+//!
+//! A line of text is taken to be joined if its header appears a second time. A *clock* is the byte offset of a time of day such as
+//! `12:30:05`. The *lead* is the text before the first clock, and a `Sequel` describes what follows a clock. A second clock begins a
+//! new line only if the text around it has the same shape, because a message can also quote a time. *klog* is the log format of
+//! Kubernetes, whose lines begin like `I0304 12:30:05`.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +18,7 @@ pub(super) const RUNS_ON: &str = "the line runs into the next; restore the line 
 
 /// The most bytes before the time of day in a line's header.
 const LONGEST_LEAD: usize = 256;
-/// The most objects at which a line that is cut off may end.
+/// How many starts of JSON objects are tried as the beginning of the next line, when a line is cut off.
 const MOST_OBJECTS: usize = 32;
 
 /// Where the next line begins, in a text that starts like JSON but is not one value.
@@ -30,7 +35,8 @@ pub(super) fn in_json(text: &str) -> Option<usize> {
     })
 }
 
-/// Where the header of a line of text is repeated. A time that a message only quotes stands between other words.
+/// Returns the offset at which the header of a line of text is repeated. A time that a message only quotes stands between other
+/// words.
 pub(super) fn in_text(text: &str) -> Option<usize> {
     let mut clocks = stamp::clocks(text);
     let first = clocks.next().filter(|clock| *clock <= LONGEST_LEAD)?;
@@ -111,7 +117,7 @@ enum Next<'a> {
 }
 
 impl<'a> Sequel<'a> {
-    /// Nothing at the end of a line.
+    /// Describes what follows the time of day at `clock`. Returns `None` if no word follows it.
     fn of(text: &'a str, clock: usize) -> Option<Sequel<'a>> {
         let after = &text[clock + CLOCK_LENGTH..];
         let fraction = after.trim_prefix(['.', ',']);
@@ -153,7 +159,7 @@ impl<'a> Sequel<'a> {
     }
 }
 
-/// Whether a text ends with a model, in which any digit or letter stands for any other.
+/// Whether `text` ends with the same shape as `model`: a digit matches any digit, and a letter matches any letter of the same case.
 fn ends_like(text: &str, model: &str) -> bool {
     let class = |byte: u8| match byte {
         b'0'..=b'9' => b'0',

@@ -1,4 +1,8 @@
-//! Finds the ignored fields that may name the lock.
+//! Finds the fields of a log that the audit ignores, but that may be the name of the lock.
+//!
+//! If a log is about several locks but its events do not name them, holders of different locks seem to overlap. This module keeps
+//! hashes of the ignored values, and chooses the likeliest fields by their names and values. The audit then tries each chosen field
+//! as the lock's name. A *path* is a field's name with the names of its enclosing objects, joined by dots.
 
 use std::collections::HashSet;
 
@@ -22,13 +26,14 @@ const MOST_FIELDS: usize = 32;
 /// The most fields that are tried, since each costs a check.
 const MOST_TRIALS: usize = 4;
 
-/// What the name of a field suggests.
+/// What the name of a field suggests. The variants are ordered from the strongest sign of a lock's name to the weakest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Hint {
     /// A name such as `key` or `lockName`.
     Lock,
     /// A name such as `order_id`. The values must show that it may name the lock.
     Nothing,
+    /// A name with a word from `METADATA`.
     Metadata,
 }
 
@@ -153,8 +158,8 @@ fn is_end(record: &Record) -> bool {
     matches!(record.op, Op::Release | Op::Drop)
 }
 
-/// Whether the end of a hold has the same value as its start, as the name of a lock would. A tenth of the ends may lack
-/// their start, because a log can begin at any time.
+/// Whether the end of a hold has the same value as its start, as the name of a lock would. A tenth of the ends may have no start,
+/// because a log can begin at any time.
 fn is_repeated_at_ends(field: &LockField, events: &[&Record]) -> bool {
     let mut open = HashSet::with_hasher(FixedState::default());
     let (mut ends, mut repeats) = (0, 0);

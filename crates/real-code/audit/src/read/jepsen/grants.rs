@@ -1,4 +1,8 @@
-//! Follows which locks each client of a Jepsen history holds.
+//! Turns the calls of a Jepsen history into events, by following which locks each client holds.
+//!
+//! Jepsen is a tool that tests distributed systems and records each call with its result. A lock may be reentrant, so only a
+//! client's outermost acquisition and release become events. A *fence* is a fencing token. The *survivors* are the clients that
+//! still hold a lock when the history ends.
 
 use std::collections::BTreeMap;
 
@@ -21,6 +25,7 @@ struct Held {
     fence: Option<u64>,
 }
 
+/// The locks that one client holds, by name. The name is `None` if the history does not name its locks.
 type Locks<'a> = BTreeMap<Option<&'a str>, Held>;
 
 pub(super) fn add_events(import: &Import<'_>, history: &mut History) -> Result<(), BadLine> {
@@ -83,7 +88,7 @@ fn scalar(value: &Value) -> Scalar<'static> {
     }
 }
 
-/// The event of a call, if it has one. Of nested acquisitions and releases, the outermost are the grant.
+/// Updates the client's locks for a call, and returns the call's event, if it has one.
 fn follow<'a>(call: &'a Call, locks: &mut Locks<'a>) -> Option<Op> {
     let (lock, fence) = (call.lock.as_deref(), call.fence);
     match (call.op, call.result, locks.get_mut(&lock)) {
@@ -98,7 +103,7 @@ fn follow<'a>(call: &'a Call, locks: &mut Locks<'a>) -> Option<Op> {
         (Op::Acquire, Outcome::Refused, Some(_)) | (Op::Renew, _, None) => None,
         // The process ends here, and nothing says what becomes of its lock.
         (Op::Acquire, Outcome::Unknown, Some(_)) => locks.remove(&lock).map(|_| Op::Lost),
-        // The service has said no. A `:fail` may only mean that it was not reached.
+        // The service has rejected the renewal. A `:fail` without a reply may only mean that the service was not reached.
         (Op::Renew, Outcome::Refused, Some(_)) if call.reply.is_some() => {
             locks.remove(&lock).map(|_| Op::Lost)
         }

@@ -1,4 +1,7 @@
-//! The meaning of `:value`, which each Jepsen test chooses for itself. The report states what is inferred.
+//! Infers what the field `:value` means in a Jepsen history. Each Jepsen test chooses that meaning for itself.
+//!
+//! A call is recorded as an *invocation*, whose `:value` is the argument and may name the lock, and a *completion*, whose `:value`
+//! is the reply and may be a rejection. The report lists each inference as an assumption.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -11,9 +14,9 @@ use crate::history::History;
 use crate::read::BadLine;
 use crate::read::dialect::Dialect;
 
-/// If every invocation has a string or a keyword, that names its lock.
+/// Takes the argument as the name of the lock, if the argument of every invocation is a string or a keyword.
 ///
-/// If no two processes have the same one, it could name the client just as well. Where that matters, the user must say.
+/// If no two processes have the same argument, it could name the client just as well. Where that matters, the user must say which.
 pub(super) fn name_locks(calls: &mut [Call], history: &mut History) -> Result<(), BadLine> {
     let invoked = || calls.iter().filter(|it| it.op != Op::Lost);
     if invoked().all(|call| call.argument.is_null() || call.is_explained) {
@@ -55,7 +58,7 @@ fn second_holder(calls: &[Call]) -> Option<u32> {
     })
 }
 
-/// A call can complete with `:ok` because the service has answered, and have the refusal in its value.
+/// Finds the calls that complete with `:ok` because the service has responded, but whose `:value` is a rejection.
 pub(super) fn find_refusals(calls: &mut [Call], dialect: &Dialect, history: &mut History) {
     let has_content = |it: &&Call| {
         it.reply

@@ -1,4 +1,9 @@
-//! Places the lines that are no events on the clock of the events. They never move an event.
+//! Gives a time to the log lines that are not events, on the same clock as the events. These lines never change an event's time.
+//!
+//! The lines are a log's *activity*. They show that a process was still running, which limits how long it may have held the lock. A
+//! *mark* is a line that a rule of the profile has matched. A *collector*, such as syslog, can wrap a line and add its own time, so
+//! a line can have two timestamps: the collector's (`first`) and the logger's (`inner`). An *omission* is a period whose lines were
+//! not kept.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,12 +21,12 @@ use crate::zone::{Offset, Zone};
 /// Zones differ by multiples of this.
 const ZONE_STEP: Nanos = 15 * MINUTE;
 
-/// The last event of a log, from which its other lines take what their times lack.
+/// The last event of a log. It supplies the year, date or zone that the timestamps of the log's other lines do not have.
 #[derive(Clone, Copy)]
 struct Reference {
     time: Nanos,
     zone: Option<Zone>,
-    /// What the times of the history lack.
+    /// The part that is missing from the times of the history.
     missing: Missing,
     has_date: bool,
     wrapped: Option<Stamps>,
@@ -35,7 +40,7 @@ impl Reference {
     fn instant(self, mut stamp: Stamp) -> Nanos {
         stamp.missing = stamp.missing.max(self.missing);
         let local = stamp.after(stamp.periods_to(self.time));
-        // Of two readings, the later one can only lengthen a possible hold.
+        // If a local time occurs twice, take the later instant, which can only lengthen a possible hold.
         let offset = self
             .zone
             .map(|zone| stamp.zone.unwrap_or_else(|| zone.offsets_of(local)[1]));
@@ -54,7 +59,8 @@ impl Reference {
         if is_zone { shift } else { shift.max(0) }
     }
 
-    /// The logger's time if the collector's confirms it, since a message can quote any time.
+    /// Returns the logger's time if the collector's time confirms it, since a message can quote any time. Otherwise returns the
+    /// collector's time.
     fn time_of(self, Stamps { first, inner }: Stamps) -> Option<Nanos> {
         let Some(Stamps {
             first: collected,
@@ -103,7 +109,7 @@ pub(super) fn complete(history: &History, marks: &[Mark], logs: &mut [Log]) {
             wrapped: log.wrapped_event,
         });
     }
-    // A log without events, such as a rotated file, follows another of its host.
+    // A log without events, such as a rotated file, uses the reference of another log of its host, or else the latest reference.
     let host = |log: &Log| log.source.map(|source| source.name);
     let pairs = logs.iter().zip(&references);
     let of_host =
@@ -165,6 +171,7 @@ pub(super) fn complete(history: &History, marks: &[Mark], logs: &mut [Log]) {
     }
 }
 
+/// Records, for each line with a time, the first line without a time that follows it.
 fn attach_untimed_lines(log: &mut Log, untimed: Vec<u32>) {
     let mut timed = Vec::from_iter(log.activity.iter().map(|activity| activity.line));
     timed.sort_unstable();
@@ -177,7 +184,7 @@ fn attach_untimed_lines(log: &mut Log, untimed: Vec<u32>) {
 }
 
 /// A line that can end a hold may fall in a period whose lines are left out, if it is from another file or out of order.
-/// The process of those lines then counts as running until just before it. `clients` has that of each log.
+/// The process of those lines then counts as running until just before that line. `clients` has the client of each log.
 pub(super) fn cover_omissions(logs: &mut [Log], clients: &[Option<Name>]) {
     let mut lines = BTreeMap::<Name, Vec<_>>::new();
     for (log, client) in logs.iter().zip(clients) {

@@ -1,4 +1,9 @@
-//! Infers the years, dates and zones that timestamps lack.
+//! Infers the years, dates and time zones that are missing from timestamps.
+//!
+//! A timestamp without a year repeats every year, and a timestamp without a date repeats every day. That interval is its *period*,
+//! and to complete a timestamp is to choose how many periods to add. A *mark* is a line that a rule of the profile has matched. A
+//! *collector*, such as syslog, can wrap a line and add its own time. A *named* zone, such as `Europe/Berlin`, has an offset from
+//! UTC that depends on the date.
 
 use jiff::Span;
 
@@ -23,16 +28,17 @@ impl Stamp {
         }
     }
 
-    /// A longer step back between two lines is the start of a new period.
+    /// How far the time may step back between two lines that are only out of order. A longer step back starts a new period.
     fn disorder(self) -> Nanos {
         self.period() / 12
     }
 
-    /// The number of periods that brings it closest to a time.
+    /// The number of periods that brings this timestamp closest to `time`.
     pub(super) fn periods_to(self, time: Nanos) -> i64 {
         nearest(time.saturating_sub(self.local), self.period())
     }
 
+    /// The local time of this timestamp, moved by a number of periods.
     pub(super) fn after(self, periods: i64) -> Nanos {
         let in_years = || {
             let years = Span::new().try_years(periods).ok()?;
@@ -48,7 +54,7 @@ impl Stamp {
         }
     }
 
-    /// The zone in which it is within a minute of the time that a collector gave its line.
+    /// The zone in which this timestamp is within a minute of the time that a collector gave its line.
     pub(super) fn zone_by(self, collected: Nanos) -> Option<Offset> {
         let difference = self
             .after(self.periods_to(collected))
@@ -57,7 +63,7 @@ impl Stamp {
         Offset::east(offset).filter(|_| difference.abs_diff(offset) < MINUTE.unsigned_abs())
     }
 
-    /// The end of a call, in the zone of its start and with the same parts. `zone` is that of their log.
+    /// Converts this end of a call to the zone of its `start`, with the same parts missing. `zone` is the zone of their log.
     pub(super) fn in_terms_of(self, start: Stamp, zone: Option<Zone>) -> Result<Nanos, String> {
         let local = if self.missing >= start.missing {
             self.after(self.periods_to(start.local))
@@ -82,6 +88,7 @@ impl Stamp {
     }
 }
 
+/// Divides `time` by `unit`, and rounds to the nearest whole number.
 pub(super) fn nearest(time: Nanos, unit: Nanos) -> i64 {
     time.saturating_add(unit / 2).div_euclid(unit)
 }
@@ -101,7 +108,8 @@ pub(super) fn is_newest_first(marks: &[Mark]) -> bool {
     marks.windows(2).filter_map(direction).sum::<i64>() < 0
 }
 
-/// Gives their offsets to the lines of a file in an hour that `zone` repeats. They must show where the clock went back.
+/// Sets the offsets of the lines in the hour that `zone` repeats when summer time ends. The lines must show where the clock went
+/// back.
 ///
 /// # Errors
 /// The record of the first line whose time stays ambiguous.

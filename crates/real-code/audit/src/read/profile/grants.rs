@@ -1,4 +1,8 @@
 //! Finds the grants in the log of a lock service, whose renewals and releases need not name their client.
+//!
+//! The requests are replayed in order of time, to follow who holds each lock. A *grant* is a client's acquisition of a lock. A
+//! *mark* is a line that a rule of the profile has matched, and setting its meaning to `Skip` removes its event. An *account* is the
+//! identity under which a request was sent. A *rival* is a client other than the current holder.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,8 +31,8 @@ struct Lock {
     pending: BTreeSet<(Nanos, usize)>,
 }
 
-/// An acquisition by the holder is a renewal, unless it repeats the last version. A line without a client is the holder's,
-/// unless another account has sent it.
+/// Completes the events of a server's log. An acquisition by the holder is a renewal, unless it repeats the last version. A line
+/// without a client belongs to the holder, unless another account has sent it.
 pub(super) fn follow(history: &mut History, marks: &mut [Mark]) {
     history.is_server_log = true;
     marks.sort_by_key(|it| history.records[it.record].start);

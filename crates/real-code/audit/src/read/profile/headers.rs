@@ -1,5 +1,8 @@
-//! Most lines of a long log are about other things, and begin like an earlier line apart from the minutes and seconds.
-//! What parsing that line has shown holds for them too.
+//! Caches what the beginning of a log line says, so that most lines of a long log need not be parsed in full.
+//!
+//! Most lines are not about the lock, and begin like an earlier line apart from the minutes and seconds. A line's *header* is its
+//! text up to the second word after its time. Lines with the same header have the same hour, log and process, unless the rest of the
+//! line contains something that changes them, which `exceptions` matches.
 
 use std::collections::HashMap;
 
@@ -10,7 +13,7 @@ use crate::stamp::{self, CLOCK_LENGTH, Stamp};
 use crate::time::{MINUTE, Nanos, SECOND};
 
 const HOUR: Nanos = 60 * MINUTE;
-/// A header has its hour, so old ones are of no use.
+/// The cache is emptied when it reaches this size. A header includes its hour, so old headers are of no use.
 const MOST_HEADERS: usize = 4096;
 const LONGEST_HEADER: usize = 256;
 
@@ -76,8 +79,8 @@ impl Headers {
         }
     }
 
-    /// Sets the key to the line up to the second word after its time, without the minutes and seconds. Returns these, and
-    /// the start of that word.
+    /// Sets the key to the line up to the second word after its time, without the minutes and seconds. Returns the time since the
+    /// start of the hour, and the offset of that second word.
     fn read(&mut self, text: &str) -> Option<(Nanos, usize)> {
         let bytes = &text.as_bytes()[..text.len().min(LONGEST_HEADER)];
         let clock = stamp::clocks(text).next()?;

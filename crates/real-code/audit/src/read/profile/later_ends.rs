@@ -1,4 +1,8 @@
-//! A line can end a hold at a later time that it states, as in "will be released at".
+//! Handles log lines that announce the end of a hold for a later time, as in "will be released at".
+//!
+//! A *hold* is a period in which a client acts as the holder, and a `drop` is the event that ends it. A *mark* is a line that a rule
+//! of the profile has matched, and its `expiry` is the announced time. If the line or the announced time has no date or no time
+//! zone, the end is only known to lie in a range.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -24,8 +28,8 @@ pub(super) struct Unplaced {
     pub(super) lacks: Lacks,
 }
 
-/// Moves each `drop` with an expiry to the earliest time that it can mean. Returns those that can mean a later one, by
-/// their records.
+/// Moves each `drop` with an expiry to the earliest time that it can mean. Returns the drops that can also mean a later time, by the
+/// index of their record.
 pub(super) fn apply(
     history: &mut History,
     marks: &[Mark],
@@ -55,7 +59,7 @@ pub(super) fn apply(
     unplaced
 }
 
-/// The time from a line to the release that it announces, and why that is not exact.
+/// Returns the range of the time from a line to the release that it announces, and what is missing if that time is not exact.
 fn wait(
     history: &mut History,
     mark: &Mark,
@@ -66,6 +70,7 @@ fn wait(
         return (0..=Nanos::MAX, Some(Lacks::Date));
     };
     let zone = calendar::zone_of(mark, log);
+    // The coarse timestamp has more parts missing, and takes them from the fine timestamp.
     let (coarse, fine, sign) = if stamp.missing >= expiry.missing {
         (stamp, expiry, 1)
     } else {
@@ -75,7 +80,7 @@ fn wait(
     let difference = sign * fine.local.saturating_sub(dated);
     let local = expiry.local.saturating_sub(difference);
     let offset_at = |local| zone.map(|zone| zone.offsets_of(local)[0].nanos());
-    // An expiry without a zone is in that of its line.
+    // An expiry without a zone is in the zone of its line.
     let stated = expiry.zone.map(Offset::nanos);
     let (least, most) = match (offset_at(local), stated.or(offset_at(expiry.local))) {
         (None, Some(other)) => (-MOST_BEHIND - other, MOST_AHEAD - other),
@@ -96,7 +101,8 @@ fn wait(
     }
 }
 
-/// A finer time would seem later than the truncated time of the next holder's line.
+/// Returns the unit to which an announced end is rounded down: a second if some log has only whole seconds, and otherwise a
+/// millisecond. A finer time would seem later than the truncated time of the next holder's line.
 fn coarsest_unit(history: &History, marks: &[Mark]) -> Nanos {
     let has_fraction = |mark: &&Mark| history.records[mark.record].start % SECOND != 0;
     let fine = BTreeSet::from_iter(marks.iter().filter(has_fraction).map(|mark| mark.log));

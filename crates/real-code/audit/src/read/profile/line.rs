@@ -1,4 +1,8 @@
-//! An unwrapped line, as a profile sees it.
+//! Gives the rules of a profile access to the messages, fields and times of one log line.
+//!
+//! A *profile* is a set of rules that turn a library's own log into events. A *collector*, such as Docker or journald, can *wrap* a
+//! line: it puts the line into a message field and adds its own fields. This can happen several times. By now the line has been
+//! unwrapped into a flat list of fields. Each field has a *path*, which joins the keys around it with dots.
 
 use std::borrow::Cow;
 
@@ -20,7 +24,7 @@ const SOURCES: [&str; 10] = [
     "container",
 ];
 
-/// The fields in which they name its container or service.
+/// The fields in which collectors name the process's container or service.
 const UNITS: [&str; 5] = [
     "container_name",
     "containerName",
@@ -115,7 +119,7 @@ impl<'a> Line<'a> {
         messages.map(|(path, _)| depth(path)).max().unwrap_or(0)
     }
 
-    /// From the innermost.
+    /// Returns the wrappers of the line, beginning with the innermost.
     pub(super) fn wrappers(&self) -> impl Iterator<Item = Wrapper<'a>> {
         let Entries(fields) = self.entries;
         let deepest = self.deepest_message();
@@ -160,7 +164,7 @@ impl<'a> Line<'a> {
             self.text
         };
         source::of_prefix(outer).or_else(|| {
-            // The fields of a bare line are about its subject.
+            // In a line that is not wrapped, the fields describe what the line is about, and not the process that wrote it.
             self.wrapped.first()?;
             Some(Source {
                 name: self.label(&SOURCES)?,

@@ -1,4 +1,11 @@
-//! A log can begin while its process holds the lock, or lack the line of its election. That process is a possible holder.
+//! Finds the processes that may hold the lock although their log does not show that they acquired it.
+//!
+//! A log can begin while its process holds the lock, or the line of its election can be missing. That process is a *possible*
+//! holder.
+//!
+//! A *mark* is a line that a rule of the profile has matched. A client's *role* is either holder or *candidate*, which means that it
+//! waits for the lock (it is *idle*). Some marks do not show a role, because both a holder and a candidate can log them. A *hold*,
+//! or *term*, is a period in which a client acts as the holder, and its *extent* is the longest period that the log allows for it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,10 +17,11 @@ use crate::read::profile::shown::Shows;
 use crate::read::profile::{Meaning, restart};
 use crate::time::{MINUTE, Nanos, SECOND};
 
-/// The longest that a candidate is assumed to take a lease for its own.
+/// The longest time for which a candidate is assumed to keep treating a lease as its own.
 const LONGEST_LEASE: Nanos = 5 * MINUTE;
 
-/// Gives each client that shows no role for any lock an `alive` mark for each, at its first line that a rule fits.
+/// Adds an `alive` mark for every lock to each client that does not show a role for any lock. The mark is placed at the client's
+/// first line that a rule matches.
 pub(super) fn add_marks(
     history: &mut History,
     marks: &mut Vec<Mark>,
@@ -32,7 +40,7 @@ pub(super) fn add_marks(
             known.insert(client);
         }
     }
-    // The only lock is that of all lines.
+    // If there is only one lock, the lines that do not name a lock are about that lock.
     if locks.len() <= 1 {
         known.extend(without_lock);
     }
@@ -145,7 +153,8 @@ impl Holder<'_> {
         State::Unknown
     }
 
-    /// Whether a mark shows that the lines before it are a candidate's: their process acquires the lock, or is idle at once.
+    /// Whether the mark at `index` shows that the lines before it are a candidate's: their process acquires the lock, or is idle
+    /// immediately afterwards.
     fn is_candidate_until(&self, index: usize) -> bool {
         let is_candidate = match self.marks.get(index).map(|mark| mark.meaning) {
             Some(Meaning::NewHold) => self.history.is_election,
