@@ -1,4 +1,5 @@
-//! Control-flow graph checks: every unbounded loop ends a step, and no step has two blocking calls.
+//! Checks the control flow of a routine. A *step* is a part of a routine that runs atomically, so every unbounded loop must pass
+//! through the end of a step, and one step must not contain two calls that wait for a response.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -6,6 +7,7 @@ use super::diagnostics::Diagnostics;
 use crate::program::control_flow::successors;
 use crate::program::{Code, Instruction, Service, ServiceId, TiSlice};
 
+/// Runs both checks. `bounded` has the positions of the backward jumps that can only be taken a limited number of times.
 pub(super) fn check(
     code: &Code,
     is_thread: bool,
@@ -14,7 +16,7 @@ pub(super) fn check(
     report: &mut Diagnostics,
 ) {
     report.source = Some(code.source);
-    // An invalid statement may be meant to end a step.
+    // A statement with an error may have been meant to end a step, so code with such a statement is not checked.
     let is_incomplete = report.incomplete.contains(&report.source);
     if is_incomplete || has_stepless_cycle(code, is_thread, bounded, report) {
         return;
@@ -22,7 +24,7 @@ pub(super) fn check(
     calls(code, services, report);
 }
 
-/// Searches for a cycle within one step.
+/// Reports the first loop that can repeat without ending a step, and returns whether there is such a loop.
 fn has_stepless_cycle(
     code: &Code,
     is_thread: bool,
@@ -42,7 +44,8 @@ fn has_stepless_cycle(
         if seen[start] != Seen::Never {
             continue;
         }
-        // Depth-first search; instructions on the stack are `Open`.
+        // This is a depth-first search. Each stack entry has an instruction, which is `Open`, and its successors that remain to
+        // visit.
         let mut stack: Vec<(usize, Vec<usize>)> = vec![(start, within_step(code, bounded, start))];
         seen[start] = Seen::Open;
         while let Some((at, next)) = stack.last_mut() {

@@ -1,4 +1,9 @@
 //! Keeps `read value` and `return value` consistent: each implies the other where it is needed.
+//!
+//! A *protected value* is a `data` variable of a service. The checker records who has read which version of the value, in order to
+//! find lost updates. A *snapshot* is a copy of the value, which is *current* until the value is written again.
+//!
+//! The functions here insert instructions. Their error is the place in the source at which the code would become too long.
 
 use crate::program::control_flow::reach_from;
 use crate::program::{
@@ -6,7 +11,7 @@ use crate::program::{
 };
 use crate::syntax::ast::Span;
 
-/// Returning a protected value, directly or through locals, reads it.
+/// Inserts a read wherever an operation returns a protected value, directly or through local variables, without having read it.
 ///
 /// The read stands in front of the `return`, under the condition that the current value is really returned.
 pub(super) fn read_what_is_returned(code: &mut Code) -> Result<(), Span> {
@@ -35,6 +40,7 @@ pub(super) fn read_what_is_returned(code: &mut Code) -> Result<(), Span> {
         }
         reads
     })?;
+    // The inserted branches have the placeholder target 0 and an empty span. Make each of them skip the read that follows it.
     for (at, after_read) in (0..code.lines.len()).zip(2..) {
         if let [
             Instruction::Branch(_, otherwise @ 0),

@@ -2,6 +2,9 @@
 //!
 //! Words that a declared choice contains have that type. All others of a service form one new choice, so that a caller
 //! can keep the answers of several operations in one variable.
+//!
+//! A *choice* is an enumeration type, such as `waiting or done`, and its values are called *words*. An operation can return several
+//! values, as in `return busy, none`, and the words are collected separately for each *position* in that list.
 
 use std::collections::BTreeSet;
 
@@ -13,16 +16,17 @@ use crate::syntax::ast::{Block, Expr, SpannedExpr, Stmt};
 use crate::syntax::limits;
 use crate::syntax::parse::token::{self, Token};
 
-/// Values of other languages, which get an error with the right spelling.
+/// Literals of other programming languages. They do not become new words, so that they get an error with the right spelling.
 const FOREIGN_VALUES: [&str; 5] = ["true", "false", "null", "nil", "undefined"];
 
 /// The names in an operation and the procedures that it calls.
 #[derive(Default)]
 struct Names<'p> {
-    /// The returned ones, by their position in the answer.
+    /// The names that are returned, grouped by their position in the response.
     returned: Vec<Vec<&'p str>>,
     /// The locals, arguments and loop variables.
     bound: BTreeSet<&'p str>,
+    /// The procedures that have been visited already.
     procedures: BTreeSet<&'p str>,
 }
 
@@ -186,7 +190,8 @@ impl<'p> Names<'p> {
     }
 }
 
-/// Durations and fractions are parsed as names too.
+/// Returns the name that the expression consists of. Durations and fractions are parsed as names too, so names that begin with a
+/// digit are excluded.
 fn as_name(expr: &SpannedExpr) -> Option<&str> {
     match &expr.node {
         Expr::Name(name) if !name.starts_with(|it: char| it.is_ascii_digit()) => Some(name),

@@ -1,4 +1,7 @@
 //! Resolves the `at most` and `excluding` clauses of shared grants.
+//!
+//! A *shared grant* is a lock that several clients can hold together. `shared grant at most 2` is a semaphore with two permits.
+//! `shared grant excluding writer` is the read side of a read-write lock, whose write side is the variable `writer`.
 
 use fencepost_document::help::Help;
 use fencepost_document::wording::quoted;
@@ -9,7 +12,8 @@ use super::type_exprs::{self, Owner};
 use crate::program::{Domain, LockId, Type};
 use crate::syntax::ast::{Declaration, Expr, TypeExpr, at};
 
-/// How many clients may have a shared grant at once; `None` for any other declaration.
+/// Returns how many clients may hold a shared grant at the same time, or `None` for any other declaration. `usize::MAX` means no
+/// limit.
 pub(super) fn permits(
     env: &mut Env<'_>,
     service: usize,
@@ -59,6 +63,8 @@ pub(super) fn exclusions(env: &mut Env<'_>, service: usize, report: &mut Diagnos
         ) else {
             continue;
         };
+        // This is true for a lock that is declared under `shared`, so that all servers have one copy of it. It is unrelated to
+        // `shared grant`.
         let is_agreed = |lock: LockId| env.locks.get(lock).map(|it| it.shared);
         let both = format!("{} and {}", quoted(&field.name.node), quoted(&name.node));
         if own == other {

@@ -1,4 +1,4 @@
-//! The number of values in a type and in the whole state, and the limits on what a whole model has.
+//! Counts the values in a type and in the whole state, and reports a model that exceeds the limits in `syntax/limits.rs`.
 
 use super::diagnostics::{Diagnostics, head};
 use super::env::{Env, Variable, declared, innermost, members};
@@ -47,7 +47,8 @@ pub(super) fn check_machines(env: &Env<'_>, report: &mut Diagnostics) {
     }
 }
 
-/// Reports the grant with which the monitors have too many promises to follow.
+/// Reports the `grant` variable at which the number of promises exceeds its limit. A promise is one server's lease of one lock to
+/// one client, and the monitors, which check the properties, keep a value for each promise.
 pub(super) fn check_promises(env: &Env<'_>, program: &Program, report: &mut Diagnostics) {
     let mut total = 0;
     for (source, variable, declared) in declared(env) {
@@ -61,7 +62,8 @@ pub(super) fn check_promises(env: &Env<'_>, program: &Program, report: &mut Diag
     }
 }
 
-/// Replaces versions by counters if the search needs that. A replay always does, so they must fit in any case.
+/// Replaces the versions of `data` variables by counters, if the search needs counters (see `transform/versions.rs`). A replay
+/// always needs the counters, so they must be within the limits in any case.
 pub(super) fn count_versions(env: &Env<'_>, program: &mut Program, report: &mut Diagnostics) {
     let (versioned, mut total) = (program.versioned_data(), program.classes.len());
     if versioned.is_empty() {
@@ -85,7 +87,8 @@ pub(super) fn count_versions(env: &Env<'_>, program: &mut Program, report: &mut 
     }
 }
 
-/// Reports the first request to the service whose links have found no room.
+/// Reports that there are too many messages in flight, at the first request to `service`. That is the service for whose connections
+/// (links) no message slots were left.
 pub(super) fn report_links(program: &Program, service: ServiceId, report: &mut Diagnostics) {
     let request = program.codes.iter().find_map(|code| {
         let mut lines = code.lines.iter().zip(&code.spans);

@@ -1,4 +1,6 @@
-//! Lowers `x is running` and its relatives, which test a timer, a thread, a server, a collection or a choice.
+//! Translates tests such as `x is running` from the syntax tree into the program's expressions. The *state words* `running`,
+//! `over`, `stopped`, `up`, `down` and `empty` test a timer, a thread, a server or a collection. The same words can also be values
+//! of a choice, which is an enumeration type.
 
 use super::expr::negated;
 use super::lower::{Context, Lower, Typed};
@@ -99,6 +101,7 @@ impl Lower<'_, '_> {
         let Some(server) = self.expected(of, &Type::Server(to_id(service))) else {
             return Typed::unknown();
         };
+        // If no server of the service can be seen as down, the test only has to exclude `none`, which is not a server.
         Typed::yes_no(match self.env.can_be_seen_as_down(service) {
             true => Expr::IsUp(Box::new(server.expr)),
             false if server.expr == Expr::MeServer => Expr::Value(Literal::YesNo(true)),

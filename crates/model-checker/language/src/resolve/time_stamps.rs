@@ -1,4 +1,7 @@
-//! Lowers sums with instants, and the uses of `left of`, in a timed model.
+//! Translates the expressions about points in time and remaining time in a *timed* model, which uses real durations such as `30s`.
+//!
+//! An *instant* is a reading of a clock, such as `now + ttl`. `left of t` is the time that remains on the timer `t`, and is called
+//! a *remainder* here. A remainder can only be compared with a constant, or be used as the length of another timer or wait.
 
 use super::clocks;
 use super::expr::added;
@@ -38,7 +41,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// `left of`, where the interpreter can stand the running timer in for its remaining time.
+    /// Translates `left of` in a position where the interpreter can use the running timer itself in place of its remaining time.
     fn remainder(&mut self, of: &SpannedExpr) -> Typed {
         let left = self.left_of(of);
         let ty = match &left.ty {
@@ -49,7 +52,11 @@ impl Lower<'_, '_> {
         Typed::new(left.expr, ty)
     }
 
-    /// The length of a new timer, lease, wait or timeout, which may end together with another one.
+    /// Translates the length of a new timer, lease, wait or timeout. With `left of`, it ends together with a timer that is already
+    /// running.
+    ///
+    /// The second result is an upper bound on the expression. In a timed model, a duration is an index into the model's list of
+    /// durations.
     pub(super) fn length_or_remainder(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
         let Some(of) = self.measured(expr) else {
             return self.ticks(expr);

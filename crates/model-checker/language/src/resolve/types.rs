@@ -5,6 +5,7 @@ use fencepost_document::wording::listed;
 use crate::analysis::types::contains;
 use crate::program::{Domain, Literal, Type};
 
+/// What the resolver knows so far about the type of an expression.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Ty {
     /// Not inferred yet, or the result of a reported error.
@@ -47,7 +48,7 @@ pub(super) fn duration() -> Type {
     Type::Duration { optional: false }
 }
 
-/// The type of a reply that is always `none`. No model can declare its word.
+/// The type of a response that is always `none`. It is an enumeration whose only value has a name that no model can declare.
 pub(super) fn only_none() -> Type {
     Type::Choice {
         words: vec!["(none)".to_string()],
@@ -105,6 +106,7 @@ pub(super) fn is_assignable(target: &Type, source: &Type) -> bool {
         }
         (Type::Copy(one), Type::Copy(other) | Type::Data(other))
         | (Type::Version(one), Type::Version(other)) => one == other,
+        // The literal 0 is both a number and a duration.
         _ => target.is_duration() && is_zero(source) || is_zero(target) && source.is_duration(),
     }
 }

@@ -33,6 +33,7 @@ impl Lower<'_, '_> {
         self.env.assigned.insert(variable.clone(), assigned);
     }
 
+    /// Records that the variable receives a response or a notification, so that the error can suggest leaving out the assignment.
     pub(super) fn takes_answer(&mut self, variable: &Option<Variable>) {
         let known = variable
             .as_ref()
@@ -92,7 +93,7 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
     }
 }
 
-/// Whether property monitors read it.
+/// Whether the variable is a lock or protected data. The property checks read these variables even if the model's code does not.
 fn is_monitored(variable: &VariableEnv) -> bool {
     matches!(innermost(&variable.ty), Type::Grant(_) | Type::Data(_))
 }

@@ -85,7 +85,7 @@ impl Override {
         }
     }
 
-    /// As [`Override::number`], for a duration.
+    /// One value of a sweep axis that is a duration. Errors point to the axis's locations.
     pub fn duration(
         key: &str,
         key_place: Location,
@@ -107,7 +107,7 @@ impl Override {
         setting
     }
 
-    /// The dotted key that it changes.
+    /// The dotted key that the override changes.
     pub fn key(&self) -> &str {
         &self.entry.key
     }
@@ -133,6 +133,8 @@ fn no_equals(place: &Location) -> SpecError {
     .help(["for example --set lock.ttl=25"])
 }
 
+/// Parses the text from `start` as a TOML value. Invalid TOML is read as a string, unless it begins like a quoted string, a list or
+/// a table.
 fn value(text: &Arc<SourceText>, start: usize) -> Result<Node, SpecError> {
     let written = text.content[start..].trim_start();
     match toml::parse_value(text, text.content.len() - written.len()) {
@@ -205,6 +207,7 @@ fn is_one_value(key: &str, entry: &Entry) -> bool {
     let place = &entry.node.place;
     let is_inline = place.text().content[place.span()].starts_with('{');
     let is_choice = entry.node.entry("value").is_some();
+    // A top-level table, or a table such as `client.A`, is a section of the model file, and normally only groups keys.
     let is_section = matches!(
         key.split('.').collect::<Vec<_>>()[..],
         [_] | ["client" | "service" | "node" | "property", _]

@@ -102,7 +102,7 @@ pub(crate) const STATE_SIZE: Limit = Limit {
     help: "use smaller variables, or fewer servers, clients or messages in flight",
 };
 
-/// The loader allows fewer.
+/// The loader has a lower limit of its own on the number of services.
 pub(crate) const SERVICES: Limit = Limit {
     max: 64,
     what: "services",
@@ -127,7 +127,7 @@ pub(crate) const CLOCKS: Limit = Limit {
     help: "use fewer servers, or set this for some clocks only: `[clock.NAME]`",
 };
 
-/// A message has a thread id.
+/// Each message in flight is identified by a thread id, so threads and messages share the range of that one-byte id.
 pub(crate) const IN_FLIGHT: Limit = Limit {
     max: 255,
     what: "threads and messages in flight, together",
@@ -146,7 +146,7 @@ pub(crate) const PROTECTED_VALUES: Limit = Limit {
     help: "use fewer `data` variables, a smaller `per` range or fewer servers: each entry on each server counts",
 };
 
-/// The monitors keep at least one value for each.
+/// A promise is one server's lease of one lock to one client. The property checks keep at least one value for each promise.
 pub(crate) const PROMISES: Limit = Limit {
     max: 65_535,
     what: "combinations of a lock, a server and a client",

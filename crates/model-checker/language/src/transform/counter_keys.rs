@@ -1,4 +1,8 @@
-//! Finer representations of a class of counters whose ranks are inexact.
+//! Chooses a more precise representation for counters, such as fencing tokens, when the usual representation is not exact.
+//!
+//! Counters can grow without limit, so the search normally stores only their *ranks*, which give their order: 3, 7 and 7 become 1,
+//! 2 and 2. A *class* is a group of counters that are copied to or compared with each other, and so are ranked together. To *raise*
+//! a counter is to increment it.
 //!
 //! The entries of a table of counters are raised independently, so they cannot share one sequence of ranks. In a
 //! class with *keys*, a counter that is raised from its lowest value takes the position of its entry as its key, and
@@ -10,7 +14,7 @@ use crate::program::{
     ClassId, Domain, Expr, IdRange, Instruction, LockId, PathStep, Place, Program, ReplyMode, Type,
 };
 
-/// The most keys of one class.
+/// The largest number of keys that one class can have.
 pub const MAX_KEYS: u16 = 15;
 
 /// The message of the error that ends a search with keys.
@@ -31,8 +35,8 @@ impl Program {
         classes.filter(|it| self.counter_keys(*it) > 1)
     }
 
-    /// The program to search if the ranks of a class are inexact: with keys if the class can have them, and otherwise
-    /// with real numbers up to a bound. `None` if it has no ranks.
+    /// Returns the program to search if the ranks of a class are not exact. The class gets keys if it can have them, and otherwise
+    /// stores its actual values up to a bound. Returns `None` if the class does not use ranks.
     #[must_use]
     pub fn with_finer_counters(&self, class: ClassId) -> Option<Program> {
         self.classes.get(class).filter(|it| it.ranks)?;
@@ -70,7 +74,7 @@ impl Program {
         self.mode.counter_keys.clear();
     }
 
-    /// Whether keys stand for members of this domain, which then cannot be permuted.
+    /// Whether keys stand for members of this domain, such as the clients. Symmetry reduction must then not swap these members.
     #[must_use]
     pub fn has_counter_keys_in(&self, domain: &Domain) -> bool {
         let places = self.keyed_classes().flat_map(|it| self.raised_places(it));

@@ -1,6 +1,8 @@
 //! Applies the network settings to a resolved program: delays its notifications and allocates its links.
 //!
 //! A *link* is the connection from one sender to one server. It has a *slot* for each message that can be in flight on it.
+//!
+//! A link's *room* is its number of slots. A slot is identified by a `ThreadId`, and the slots are numbered after the real threads.
 
 use crate::analysis::capacity::{self, CAPACITIES};
 use crate::program::{CallTarget, Instruction, Link, Program, Sender, ServiceId, ThreadId};
@@ -67,7 +69,8 @@ impl Program {
         Ok(())
     }
 
-    /// The program with more room on the links without `under-way`, unless they have the most already.
+    /// Returns the program with more slots on the links that the setting `under-way` does not limit. Returns `None` if these links
+    /// cannot grow any further.
     pub fn with_larger_links(&self) -> Option<Program> {
         let larger = CAPACITIES.into_iter();
         let mut larger = larger.filter(|room| *room > self.network.least_room);

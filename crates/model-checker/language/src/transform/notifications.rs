@@ -4,6 +4,10 @@
 //!
 //! Notices with an idempotent handler are merged when their queue is full. That under-approximates the model, so a
 //! proof comes from [`Program::with_repeated_handlers`] or from [`Program::without_merged_notices`].
+//!
+//! Merging means that a new notification replaces the last entry of the queue, so the handler runs less often than it would in
+//! reality. To *under-approximate* is to leave out executions: a violation that is found is real, but the absence of violations
+//! proves nothing. To *over-approximate* is to add executions, which keeps a proof valid.
 
 use crate::program::{Base, ClientId, Expr, Instruction, Literal, Pc, Program, Ticks, Type};
 
@@ -17,8 +21,8 @@ pub struct NotificationQueue {
     pub places: Vec<u8>,
     /// Whether a new notification replaces the last entry of a full queue. Otherwise the search stops following that execution.
     pub merges: bool,
-    /// A variable of the client that only takes fresh ids, if the handler ignores every notice that brings another id.
-    /// Such a notice can never matter again, so its place counts as free.
+    /// The index of a client variable that only ever receives fresh ids, if the handler ignores every notification that carries a
+    /// different id. An ignored notification can never matter again, so its place in the queue counts as free.
     pub session: Option<u16>,
 }
 
@@ -41,17 +45,19 @@ impl Program {
                 value: None,
                 within,
             };
+            // The handler either jumps to its original code at line 2, or first notifies its client again at line 1.
             vec![Instruction::Either(vec![2, 1]), again]
         })
     }
 
-    /// The exact model, if any notices are merged: a full queue cuts the search off. The handlers begin with a no-op
-    /// that keeps them from counting as idempotent.
+    /// Returns the exact model, or `None` if no notifications are merged. In the exact model, the search stops following an
+    /// execution in which a queue overflows. The handlers begin with a no-op that keeps them from counting as idempotent.
     pub fn without_merged_notices(&self) -> Option<Program> {
         self.prefix_merging_handlers(|_, _| vec![Instruction::Jump(1)])
     }
 
-    /// Puts lines, made from the notice and its longest delay, in front of each handler that merging can deprive of a run.
+    /// Inserts instructions at the start of each handler that can miss a run because of merging. `prefix` builds the instructions
+    /// from the notification and its longest delay. Returns `None` if there is no such handler.
     fn prefix_merging_handlers(
         &self,
         prefix: impl Fn(u8, Ticks) -> Vec<Instruction>,
@@ -110,6 +116,7 @@ impl Program {
         let handlers = || handlers.iter().filter(|it| it.notice == notice);
         let is_idempotent = !is_awaited
             && handlers().all(|it| !it.takes_value && is_idempotent(&self.codes[it.code].lines));
+        // This is true if the notification is only ever sent to the caller of an operation, and without a delay.
         let is_reply = self
             .codes
             .iter()

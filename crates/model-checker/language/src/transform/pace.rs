@@ -2,6 +2,9 @@
 //!
 //! A program is loaded in *lockstep*: each ready thread takes exactly one step per tick, so none can overtake another.
 //! [`Program::without_lockstep`] gives the program in which a step takes at most one tick.
+//!
+//! A *tick* is the model's unit of time, and a *step* is a part of a thread that runs atomically. A thread is *due* when it must
+//! take a step before the next tick can begin. A thread that runs at *any pace* can be arbitrarily slow.
 
 use crate::program::clocks::ClockOwner;
 use crate::program::properties::PropertyKind;
@@ -23,8 +26,8 @@ impl Program {
             && !matches!(line, Some(Instruction::Wait { .. }))
     }
 
-    /// Whether the state need not record that a thread has stepped in this tick, because it cannot become due anyway. `line`
-    /// is where it waits, unless it has stopped.
+    /// Whether the state can omit that a thread has taken a step in this tick, because the thread cannot become due anyway. `line`
+    /// is the instruction at which the thread waits, or `None` if the thread has stopped.
     #[must_use]
     #[inline]
     pub fn forgets_step(&self, thread: ThreadId, line: Option<&Instruction>) -> bool {
@@ -50,7 +53,8 @@ impl Program {
             fast.kinds.iter_mut().for_each(|it| it.any_pace = true);
             fast.mode.has_slow_handlers = true;
         }
-        // If larger links do not fit, the old ones stay. A search that fills one proves nothing.
+        // Faster threads can have more messages in flight. If the larger connections (links) do not fit, the old links stay. That
+        // is safe, because a search that fills a link does not claim a proof.
         let _ = fast.allocate_links();
         fast
     }

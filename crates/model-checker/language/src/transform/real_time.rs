@@ -1,4 +1,10 @@
-//! A program in ticks as a timed program, whose number of zones does not depend on the length of a lease.
+//! Converts a program that counts time in whole ticks into a *timed* program, in which time is continuous.
+//!
+//! A search in ticks has a state for each remaining length of a lease. A timed search stores *zones*, which are sets of clock
+//! values, and their number does not depend on the length of a lease. The conversion may add executions, but must not lose any.
+//!
+//! A *construct* is a feature of the language, or a fault, that the program uses. An *urgent rule* is a rule of a service that must
+//! run as soon as its condition holds.
 //!
 //! Tick `t` is the instant `t`, at which real time allows the events in every order. `docs/internals/soundness.md` has the argument.
 
@@ -8,7 +14,7 @@ use crate::program::constructs::{Construct, Constructs, accepts_all};
 use crate::program::timing::{MAX_DURATIONS, Nanos, Timing};
 use crate::program::{Expr, Instruction, Literal, Program, Ticks};
 
-/// The real length of a tick. Any would do.
+/// The length of a tick in the timed program. Any other length would work too.
 pub const TICK: Nanos = 1_000_000_000;
 
 /// Whether the timed program has every execution and every error of a program in ticks that uses this construct.
@@ -60,6 +66,7 @@ impl Program {
     #[must_use]
     pub fn in_real_time_unchecked(&self) -> Option<Program> {
         let mut program = self.at_any_pace();
+        // The first pass only collects the durations. The second pass replaces each duration by its index in the sorted list.
         let mut all = BTreeSet::from([0]);
         program.rewrite_durations(&mut |ticks| {
             all.insert(ticks);

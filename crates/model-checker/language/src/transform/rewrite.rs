@@ -62,7 +62,7 @@ impl Code {
     /// Inserts the lines that `before` returns for each line. Jumps to a line go to what is inserted before it.
     ///
     /// # Errors
-    /// With the line at which the code would become too long. It is then unchanged.
+    /// Returns the span of the line at which the code would become too long. The code is then unchanged.
     pub(crate) fn insert_before(
         &mut self,
         mut before: impl FnMut(usize, &Instruction) -> Vec<Instruction>,
@@ -78,6 +78,7 @@ impl Code {
         }
         let lines = std::mem::take(&mut self.lines);
         let spans = std::mem::take(&mut self.spans);
+        // `moved` maps the old position of each line to the new target of the jumps to that line.
         let mut moved = Vec::new();
         for (at, (line, new)) in lines.into_iter().zip(inserted).enumerate() {
             moved.push(self.lines.len());

@@ -5,6 +5,11 @@
 //! The slice has every execution of the program, apart from the pauses and the threads that only serve timers, but has far fewer
 //! states. `docs/internals/soundness.md` has the argument. Each line keeps its position, so the annotations and the dead
 //! variables of the program stay valid.
+//!
+//! A thread at *any pace* can be arbitrarily slow, so it can imitate a pause or a wait. A *construct* is a feature of the language,
+//! or a fault, that the program uses. A *guard* is the condition of a service's rule, action or fault, or of a `wait until`. A
+//! *rule* must run when its guard holds, whereas an *action* may run. A *hold* is the time in which a client believes that it holds
+//! a lock.
 
 use std::collections::BTreeSet;
 
@@ -63,7 +68,8 @@ impl Program {
     #[must_use]
     pub fn without_timing(&self) -> Option<Untimed> {
         let used = self.constructs();
-        // A user property can read timers, and beliefs in either polarity.
+        // A user-defined property can read timers, and can require either that a client believes that it holds a lock or that it
+        // does not. The slice changes both timers and beliefs.
         let is_accepted = self.properties.selected.is_none()
             && accepts_all(accepts, &used)
             && self.only_tests_timers();
@@ -172,9 +178,11 @@ impl Program {
     }
 }
 
+/// A nondeterministic yes or no. The search follows both results.
 const ANY_RESULT: Expr = Expr::AnyOf(Domain::YesNo, None);
 
-/// Replaces the tests of timers in a guard by the results that favour `value`. `None` if one of them can be an error.
+/// Replaces each test of a timer in a guard by the constant that helps the guard evaluate to `value`. Returns `None` if evaluating
+/// such a test can be an error.
 fn weaken(guard: &mut Expr, value: bool, binders: &[Domain]) -> Option<()> {
     match guard {
         Expr::Not(inner) => weaken(inner, !value, binders),

@@ -1,4 +1,5 @@
-//! Versions of protected values.
+//! Replaces the versions of protected values by counters. A *protected value* is a `data` variable of a service, and its version
+//! changes with every write, like a version column in SQL.
 //!
 //! A version is normally one bit: current or outdated. That is exact as long as versions are only compared with
 //! the current one. Otherwise they are lowered to counters that every write raises.
@@ -17,7 +18,7 @@ use crate::transform::rewrite::Part;
 /// The hidden variables of one `data` field.
 struct Counters {
     class: ClassId,
-    /// Counts the writes to all entries on all servers, so it never lags within its class.
+    /// A counter of the writes to all entries on all servers. It is therefore always the highest counter of its class.
     writes: Base,
     /// The indices of the field, if it is a table.
     entries: Option<Domain>,
@@ -37,7 +38,8 @@ impl Program {
         fields
     }
 
-    /// Replaces every version by a counter. Fails with the source and the line at which code becomes too long.
+    /// Replaces every version by a counter. If some code becomes too long, the error has the index of its source and the span of
+    /// the line.
     pub(crate) fn count_versions(&mut self) -> Result<(), (u16, Span)> {
         let counters: BTreeMap<DataId, Counters> = self
             .versioned_data()

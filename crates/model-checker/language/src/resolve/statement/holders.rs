@@ -1,4 +1,7 @@
-//! Lowers the statements that properties observe: `want`, `hold`, `drop`, `serve` and `effect`.
+//! Translates the statements that tell the property checks what a client intends or does.
+//!
+//! `want` says that the client asks for a lock. `hold` says that the client now believes that it holds the lock, and `drop` ends
+//! that belief. `serve` says that the client shows a value that it has read. `effect` stands for an action that cannot be undone.
 
 use fencepost_document::help::Help;
 use fencepost_document::wording::{listed, quoted};
@@ -37,6 +40,8 @@ impl Lower<'_, '_> {
         self.env.changed = true;
     }
 
+    /// Resolves the lock that a statement names, or the model's only lock if the statement names none. `what` is the statement's
+    /// keyword, for error messages. Returns `None` after an error.
     fn own_lock(
         &mut self,
         named: Option<&SpannedExpr>,
@@ -84,6 +89,8 @@ impl Lower<'_, '_> {
         self.indexed_lock(named, what)
     }
 
+    /// Translates `hold LOCK while TIMER with TOKEN`, in which all three parts are optional. The belief ends when the timer
+    /// expires, and the token is the client's fencing token.
     pub(super) fn hold(
         &mut self,
         lock: Option<&SpannedExpr>,
@@ -128,7 +135,7 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Unifies the counter classes of all tokens of a lock.
+    /// Puts all fencing tokens of a lock into one class of counters, so that they can be compared. Unreachable code is ignored.
     pub(super) fn unify_tokens(&mut self, lock: LockId, ty: &Type) {
         if self.dead {
             return;

@@ -1,5 +1,8 @@
 //! Variable indices in `want`, `hold` and `drop`. The instructions name a constant lock and timer, so such a
 //! statement expands to one branch per value of each index.
+//!
+//! For example, `hold lock.owner[k]` selects a lock from a table. The locks of a table are numbered consecutively, and the *stride*
+//! of an index is the amount by which the lock's number grows when the index grows by one.
 
 use crate::program::{Domain, Expr, Instruction, Literal, LockId, PathStep, Place, Type};
 use crate::resolve::env::{Variable, declared, innermost, member_at};
@@ -13,7 +16,7 @@ use crate::syntax::ast::{Expr as Ast, Span, SpannedExpr};
 pub(super) struct NamedLock {
     /// The lock if all variable indices have their lowest value.
     first: usize,
-    /// Each variable index, with the number of locks per value.
+    /// Each index that is not a constant, with its stride.
     indices: Vec<(PathStep, usize)>,
 }
 
@@ -116,6 +119,7 @@ impl Lower<'_, '_> {
                 PathStep::Field(_) | PathStep::Index(Expr::MeClient, _) => false,
                 PathStep::Index(index, domain) => self.position(index, domain).is_none(),
             });
+        // Branch on the first index that is not a constant. The recursive call below handles the remaining indices.
         let variable = lock.indices.iter().map(|it| &it.0).chain(of_timer).next();
         let Some(step @ PathStep::Index(index, domain)) = variable else {
             let line = make(self, to_id(lock.first), timer.cloned());

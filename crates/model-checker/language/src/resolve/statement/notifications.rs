@@ -1,4 +1,7 @@
-//! Lowers `notify` and `await`, and infers the payload types of notifications.
+//! Translates `notify` and `await` into instructions, and infers the type of the value that each notification carries.
+//!
+//! A notification, which the modelling language calls a *notice*, is a one-way message from a service to a client. The resolver
+//! repeats its passes over the code until the inferred types stop changing, and `env.changed` asks for another pass.
 
 use fencepost_document::wording::{listed, quoted};
 
@@ -38,6 +41,8 @@ impl Lower<'_, '_> {
         }
     }
 
+    /// Registers a notification, or merges the type of `value` into the type that is known so far. Returns the notification's
+    /// number.
     pub(super) fn declare_notification(
         &mut self,
         notice: &ast::Name,

@@ -1,4 +1,4 @@
-//! Inlines procedure calls. Recursion is an error.
+//! Translates a call of a procedure by copying the procedure's body into the caller. A procedure therefore cannot call itself.
 
 use fencepost_document::wording::{ask_if_meant, counted, quoted};
 
@@ -66,6 +66,7 @@ impl Lower<'_, '_> {
             return;
         }
         self.inside.push(name.node.clone());
+        // Hide the caller's loops, so that `break` and `continue` in the procedure cannot refer to them.
         let loops = std::mem::take(&mut self.loops);
         let label = self.emit.label.clone();
         self.in_label_scope(|lower| lower.block(procedure.body));
@@ -84,6 +85,7 @@ impl Lower<'_, '_> {
                 .within(limits::INSTRUCTIONS_BEFORE_EXPANSION, self.emit.len(), span)
     }
 
+    /// Evaluates the arguments and brings the procedure's parameters into scope. Returns `false` if an argument has an error.
     pub(super) fn bind_arguments(
         &mut self,
         procedure: &crate::resolve::env::Procedure<'_>,

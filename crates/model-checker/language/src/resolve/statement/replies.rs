@@ -1,4 +1,8 @@
-//! Lowers `return`, `refuse`, `no answer` and call statements, and infers reply types.
+//! Translates `return`, `refuse`, `no answer` and call statements into instructions, and infers the type of each operation's
+//! response.
+//!
+//! An operation ends in one of three ways. `return` sends a positive response, `refuse` rejects the request, and `no answer` sends
+//! nothing.
 
 use crate::program::{Instruction, Type};
 use crate::resolve::lower::{Context, Lower};
@@ -6,10 +10,12 @@ use crate::resolve::types::{Ty, is_assignable, only_none, optional, type_name};
 use crate::syntax::ast::{Expr as Ast, Guard, Span, SpannedExpr, at};
 
 impl Lower<'_, '_> {
+    /// Emits `line` under the statement's optional condition, as in `refuse unless …`. `what` is the keyword, for error messages.
     pub(super) fn guarded(&mut self, guard: &Guard, line: Instruction, what: &str, span: &Span) {
         if !self.in_operation(what, span) {
             return;
         }
+        // The instruction is skipped when the condition evaluates to `value`.
         let (condition, value) = match guard {
             Guard::Always => {
                 self.emit.line(line, span);
@@ -31,6 +37,7 @@ impl Lower<'_, '_> {
         self.returns = true;
         if let [value] = values {
             let typed = self.returned_value(0, value);
+            // A single yes/no value is not sent as a value. Yes becomes a plain `return`, and no becomes `refuse`.
             if typed.ty == Ty::Is(Type::YesNo) {
                 let no = self.emit.mark();
                 match typed.constant() {
@@ -62,6 +69,8 @@ impl Lower<'_, '_> {
         let Context::Operation(service, operation) = self.context else {
             return;
         };
+        // An unreachable `return` does not determine the response type. Its types are only kept as a fallback for positions at
+        // which the reachable code returns `none`.
         if self.dead {
             let operation = &mut self.env.services[service].operations[operation];
             let types = types.iter().map(|it| match it.known()? {

@@ -1,4 +1,5 @@
-//! Lowers `wait`, `wait until` and `wait any`.
+//! Translates `wait`, `wait until` and `wait any` into instructions. A *tick* is the unit of time in a model that is not *timed*,
+//! which means that the model does not use real durations such as `30s`.
 
 use fencepost_document::help::Help;
 
@@ -26,6 +27,8 @@ impl Lower<'_, '_> {
             return;
         };
         let is_first = in_thread && self.emit.len() == 0;
+        // `high` is the largest value that the lower bound can have. A thread may only wait for 0 ticks with a range in its first
+        // line.
         let can_be_zero = in_thread && high < 1 && !self.dead && !self.is_timed();
         if can_be_zero && !(is_first && self.depth == 1 && max.is_some()) {
             let note = match max {
@@ -37,7 +40,7 @@ impl Lower<'_, '_> {
             self.report
                 .error(&min.span, "a thread waits for at least 1 tick")
                 .note(note);
-            // A loop around it still has a step.
+            // End the step anyway, so that a loop around this `wait` does not get a second error.
             return self.emit.line(Instruction::NextTick, span);
         }
         let max = match max {
@@ -75,7 +78,7 @@ impl Lower<'_, '_> {
         self.emit.line(line, span);
     }
 
-    /// `wait 0..most` in the first line: the first step goes on at once, or waits for `1..most`.
+    /// Translates `wait 0..most` in the first line of a thread. The first step either continues immediately or waits for `1..most`.
     fn optional_wait(&mut self, most: Option<Expr>, span: &Span) {
         if most == Some(Expr::Value(Literal::Number(0))) {
             return self.emit.placeholder(span);

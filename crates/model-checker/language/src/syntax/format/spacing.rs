@@ -32,7 +32,7 @@ pub(in crate::syntax) fn has_space(lexemes: &[Lexeme], at: usize) -> bool {
     }
 }
 
-/// Whether these begin like `(first of q).owner`, so that the parentheses hold no arguments of a call.
+/// Whether the tokens begin like `(first of q).owner`, in which the parentheses group an expression and are not part of a call.
 fn is_group_with_field(lexemes: &[Lexeme]) -> bool {
     let mut depth = 0;
     let mut tokens = lexemes.iter().map(|it| &it.token);
@@ -47,7 +47,7 @@ fn is_group_with_field(lexemes: &[Lexeme]) -> bool {
     close == Some(&Token::Symbol(")")) && tokens.next() == Some(&Token::Symbol("."))
 }
 
-/// Whether the minus is unary.
+/// Whether the minus sign at position `at` negates its operand, instead of subtracting.
 fn is_unary_minus(lexemes: &[Lexeme], at: usize) -> bool {
     let Some(before) = at.checked_sub(1) else {
         return true;

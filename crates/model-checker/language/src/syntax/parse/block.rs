@@ -42,9 +42,10 @@ pub(super) fn trees<'a>(lines: &'a [Line], errors: &mut Vec<Diagnostic>) -> Vec<
 
 /// The indentation of the block that starts on the line of a label.
 ///
-/// `pieces` are the label, its colon and the first statement; `indent` is the label's indentation, and
-/// `below` are the deeper lines that follow. They need not be aligned with the first statement.
+/// `lexemes` are the label, its colon and the first statement. `indent` is the label's indentation, and `below` are the more deeply
+/// indented lines that follow. These lines do not have to be aligned with the first statement.
 pub(crate) fn label_body_indent(indent: usize, lexemes: &[Lexeme], below: &[Line]) -> usize {
+    // This is the column at which the first statement begins, after the label and its colon.
     let column = indent + (lexemes[2].column - lexemes[0].column);
     let Some(next) = below.first() else {
         return column;

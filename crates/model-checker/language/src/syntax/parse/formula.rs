@@ -1,4 +1,5 @@
-//! Parses quantifiers, `assert` and the conditions of properties. Their keywords are names everywhere else.
+//! Parses quantifiers, `assert` and the conditions of properties. Their keywords, such as `holds` and `implies`, are ordinary names
+//! everywhere else, and `Cursor::in_formula` says whether they count as keywords. A *binder* is the `c in client` of a quantifier.
 
 use super::cursor::{Cursor, ParseResult};
 use super::expr::into_call;

@@ -1,4 +1,5 @@
-//! Errors for `x += 1`, `x++` and their relatives, with the form that suits the variable's declared type.
+//! Builds the errors for `x += 1`, `x++` and similar statements, which the modelling language does not have. Each error suggests
+//! the statement that suits the variable's declared type, such as `raise x` for a counter.
 
 use std::mem::discriminant;
 
@@ -41,7 +42,7 @@ pub(super) fn find(line: &[Lexeme]) -> Option<Increment> {
                 | (Token::Symbol(sign @ "+"), Token::Symbol(second @ "+")) => {
                     Some((at, sign, second))
                 }
-                // Elsewhere it subtracts a negative number.
+                // `--` only counts at the start or the end of a line. Elsewhere it subtracts a negative number.
                 (Token::Symbol(sign @ "-"), Token::Symbol(second @ "-"))
                     if at == 0 || at + 2 == line.len() =>
                 {
@@ -104,7 +105,8 @@ impl Increment {
         self.error.help(help)
     }
 
-    /// `None` for a local, for a variable of other code, and for a name that is declared with different types.
+    /// Returns the variable's declared type. The result is `None` for a local variable, for a variable of other code, and for a
+    /// name that is declared with different types.
     fn declared_type<'a>(&self, code: &'a Code) -> Option<&'a TypeExpr> {
         // The last name outside an index.
         let mut depth = 0;

@@ -1,4 +1,5 @@
-//! The keywords. The reserved ones cannot be names; the others are keywords only where the grammar has them.
+//! The keywords of the modelling language. A *reserved* keyword cannot be used as a name. The other keywords have their special
+//! meaning only where the grammar expects them.
 
 pub(crate) fn is_reserved(word: &str) -> bool {
     RESERVED.contains(&word)
