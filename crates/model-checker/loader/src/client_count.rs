@@ -1,4 +1,7 @@
-//! The `clients` setting of variants and overrides: how many identical clients there are, in either form.
+//! Applies the `clients` setting of variants and overrides, which says how many identical clients a model has.
+//!
+//! A *short-form* model has a list of clients. A *long-form* model has a table of client *kinds*, each with its code and a number
+//! or a list of `copies`. A *layer* records whether a value comes from the file, a variant or the command line.
 //!
 //! A number resizes the list of clients. `any` only doubles a single client; the check then asks for other numbers.
 
@@ -38,7 +41,8 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
         );
     }
     if is_any(entry) {
-        // The properties without a proof for any number need a second client too.
+        // Some properties cannot be proved for any number of clients. They are checked in this model, which therefore needs a
+        // second client.
         return match root.entries_of("client") {
             [kind] if kind.node.entry("copies").is_none() => {
                 apply(root, &derived(entry, &entry.key, Value::Whole(2)), layer)
@@ -117,7 +121,7 @@ fn resize(list: &mut Vec<Node>, count: usize, kind: &str) -> Result<(), SpecErro
     Ok(())
 }
 
-/// A client is its name, or a table with one.
+/// Returns the node with a client's name. A client is written either as its name, or as a table with the key `name`.
 fn name(client: &mut Node) -> Option<&mut Node> {
     match client.table() {
         Some(_) => client.table_mut()?.get_mut("name"),
@@ -125,7 +129,7 @@ fn name(client: &mut Node) -> Option<&mut Node> {
     }
 }
 
-/// Everything but the name, in no order of the file.
+/// Returns all settings of a client except its name, in a map so that their order in the file does not matter.
 fn settings(client: &Node) -> BTreeMap<&str, Meaning> {
     let others = client.entries().iter().filter(|it| it.key != "name");
     others
@@ -138,7 +142,8 @@ fn not_identical(place: &Location, label: impl Into<String>) -> SpecError {
         .note("a number of clients applies to one kind of identical client")
 }
 
-/// A parameter from which `copies` is computed and on which something else depends, with the place of that use.
+/// Finds a parameter from which `copies` is computed and which is also used elsewhere. Returns its name and the place of the other
+/// use.
 pub(super) fn reused_parameter(root: &Node, sources: &[Source]) -> Option<(String, Location)> {
     let parameters = root.entries_of("parameter");
     let kinds = root.entries_of("client").iter();
@@ -167,7 +172,7 @@ pub(super) fn reused_parameter(root: &Node, sources: &[Source]) -> Option<(Strin
     })
 }
 
-/// A setting other than the `counts` whose value has a name in it.
+/// Finds a setting, other than the `counts`, whose value mentions `name`.
 fn setting_with(node: &Node, name: &str, counts: &[&Node]) -> Option<Location> {
     let is_setting = |entry: &&Entry| match entry.key.as_str() {
         "name" | "summary" | "source" | "file" | "use" => entry.node.text().is_none(),
@@ -184,7 +189,7 @@ fn setting_with(node: &Node, name: &str, counts: &[&Node]) -> Option<Location> {
         .find_map(|it| setting_with(it, name, counts))
 }
 
-/// Where a text has a name as a word, outside comments.
+/// Returns the offset at which `name` first occurs in `text` as a whole word, outside comments.
 fn mention(text: &str, name: &str) -> Option<usize> {
     text.match_indices(name).map(|it| it.0).find(|at| {
         let before = text[..*at].rsplit('\n').next().unwrap_or_default();

@@ -27,12 +27,13 @@ pub struct Source {
 struct Extended {
     code: String,
     own_length: usize,
-    /// The place of the whole procedure in messages.
+    /// The call of the procedure. Messages about any part of the procedure point here.
     call: Span,
 }
 
 impl Source {
-    /// `own` replaces the code, and has the same offsets.
+    /// Appends a procedure of the library. `own` replaces the existing code, and must have the same offsets. Errors inside the
+    /// procedure are reported at `call`.
     pub(crate) fn extend(&mut self, own: &str, procedure: &str, call: Span) {
         let (own_length, code) = (own.len(), format!("{own}\n{procedure}"));
         self.extended = Some(Arc::new(Extended {
@@ -185,7 +186,7 @@ pub(super) struct Parsed {
     pub errors: Vec<Diagnostic>,
 }
 
-/// A sweep loads the same code for every cell.
+/// The parse results by source text. They are cached because `sweep` loads the same code for every combination of settings.
 #[derive(Debug, Default)]
 pub(super) struct ParseCache(Mutex<HashMap<String, Arc<Parsed>>>);
 

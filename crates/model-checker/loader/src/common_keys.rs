@@ -1,4 +1,7 @@
-//! The keys that both forms have. Each form completes those whose values differ.
+//! The TOML keys that both forms of a model file have: the short form, which has only settings, and the long form, which has code.
+//!
+//! A `Key` has a name, an example value, a description and a JSON schema. A `Key<()>` does not have a schema yet, because its
+//! values differ between the forms, and each form adds its own schema.
 
 use fencepost_semantics::property::PropertyId;
 use serde_json::{Map, Value, json};
@@ -54,7 +57,7 @@ pub(super) const GAP: Key = key("gap", r#""1m""#)
     .about("In a timed model, the shortest time from the end of a pause to the next one of the same thread.")
     .takes(words);
 
-/// Unlike the other top-level keys, it cannot be overridden.
+/// Unlike the other top-level keys, `format` cannot be overridden.
 pub(super) const FORMAT: Key<()> = key("format", "9")
     .about("The file format. A release that is older than this format refuses the file.");
 
@@ -77,7 +80,7 @@ pub(super) const SET: Key<()> = key("set", r#"{ "resource.fencing" = "on" }"#);
 pub(super) const EXPECT: Key<()> = key("expect", r#"{ stale-overwrite = "proved" }"#)
     .about("The expected verdict of each property.");
 
-/// Only the long form can declare properties.
+/// The JSON schema of an `expect` table. Only the long form can declare properties of its own, so only it allows further names.
 pub(super) fn expectations(is_long: bool) -> Value {
     let all = ExpectedVerdict::ALL.into_iter();
     let vacuous = all.filter_map(crate::vacuous_word);

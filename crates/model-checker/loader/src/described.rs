@@ -1,4 +1,7 @@
 //! The parameters of a configuration with their descriptions, for fixes and reports.
+//!
+//! A *configuration* is a model file with a variant and `--set` overrides applied. A *fencing rule* is the check by which a
+//! built-in store rejects writes, such as `on` or `cas`.
 
 use std::collections::BTreeMap;
 
@@ -14,13 +17,13 @@ use crate::storage::{self, table};
 /// A parameter of the model, or the fencing rule of a library component.
 #[derive(Clone, Debug)]
 pub struct Described {
-    /// As `--set` takes it.
+    /// The key, as `--set` takes it.
     pub key: String,
-    /// Without quotes.
+    /// The current value, without quotes.
     pub value: String,
     /// The values of a flag or a choice; empty for a number.
     pub choices: Vec<String>,
-    /// What it means; empty if the file does not say.
+    /// What the parameter means. It is empty if the file does not say.
     pub summary: String,
     /// What the application must do, for the values that ask something of it.
     pub instructions: BTreeMap<String, String>,
@@ -37,7 +40,7 @@ impl Described {
 }
 
 impl ModelFile {
-    /// The rules first. Empty for an invalid configuration.
+    /// Lists the fencing rules and then the parameters of a configuration. The list is empty if the configuration is invalid.
     #[must_use]
     pub fn described(&self, variant: Option<&str>, overrides: &[Override]) -> Vec<Described> {
         let Ok(root) = self.changed(variant, overrides) else {
@@ -108,7 +111,7 @@ fn rule(service: &Entry) -> Option<Described> {
         .parameters
         .iter()
         .find(|known| known.key.name == "fencing")?;
-    // Otherwise it names a parameter.
+    // A value that is not one of the rules is the name of a parameter.
     let value = service
         .node
         .get("fencing")?
@@ -124,7 +127,8 @@ fn rule(service: &Entry) -> Option<Described> {
     })
 }
 
-/// Says where the lock's token comes from, or removes the rules that need one.
+/// Adds the source of the lock's fencing token to the instructions of the rules that need a token. If the lock does not have a
+/// token, removes these rules from the choices.
 fn add_token(rule: &mut Described, root: &Node, parameters: &[Described]) {
     if table::text(root, "no-token").is_some() {
         rule.choices.retain(|choice| !storage::needs_token(choice));

@@ -52,7 +52,8 @@ pub fn is_model(root: &Node) -> bool {
 /// Loads a model. `directory` is absent if it has never been saved.
 ///
 /// # Errors
-/// Those of [`ModelFile::read`], and the omissions. With syntax errors in the TOML, also the errors in code that do not follow from them.
+/// Returns the errors of [`ModelFile::read`], and an error for each thing that an incomplete model must still state. If the TOML
+/// has syntax errors, returns these together with the errors in the model's code that do not follow from them.
 pub fn load(
     document: &Recovered,
     directory: Option<Directory>,
@@ -72,8 +73,10 @@ pub fn load(
     });
     let invalid: Vec<&str> = invalid.collect();
     let names: Vec<&str> = invalid.iter().copied().flat_map(names).collect();
-    // Without a valid header, the keys of a table are in another one.
+    // If a table's header is invalid, its keys end up in another table, so no further error can be trusted.
     let has_all_tables = !invalid.iter().any(|it| it.trim_start().starts_with('['));
+    // An error is independent of the TOML errors if it is in code or in another file, and does not underline a name from an invalid
+    // line.
     let is_independent = |error: &SpecError| {
         error.primary().is_some_and(|(place, _)| {
             let underlined = &place.text().content[place.span()];

@@ -1,4 +1,8 @@
 //! Reads and validates `expect`, the expected verdicts of a variant.
+//!
+//! A *variant* is a named set of settings in a model file. A *verdict* is the result for one property, such as `proved` or
+//! `violated`. A *goal* is a property that asks whether a situation can be reached. A *bound* limits the search, as in "at most 1
+//! crash". A proof is *vacuous* if the situation that the property is about never occurs.
 
 use std::collections::BTreeMap;
 
@@ -28,7 +32,7 @@ pub struct Expected {
 pub struct Expectation {
     /// The verdict, as reports spell it.
     pub word: &'static str,
-    /// An unreachable goal is stored as a proof.
+    /// The verdict and its location. An unreachable goal is stored as a proof.
     pub expected: Expected,
     /// Whether the property is a reachability goal.
     pub is_goal: bool,
@@ -61,8 +65,8 @@ pub(super) struct Bounds<'a> {
     pub complete: bool,
 }
 
-/// `model` is absent if the variant has errors, or is not validated. An expectation that does not apply, or
-/// does not fit the bounds, gets an error in `impossible`.
+/// Reads an `expect` table. `model` is absent if the variant has errors, or is not validated. An expectation that does not apply,
+/// or does not fit the bounds, gets an error in `impossible`.
 pub(super) fn read(
     field: &Field<'_>,
     root: &Node,

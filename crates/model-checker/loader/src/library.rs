@@ -1,4 +1,7 @@
 //! Built-in service components that models include with `use = "library/store"`.
+//!
+//! A *component* is a file of model code in the directory `library/`, together with the parameters that it takes. A *fencing rule*
+//! is the check by which a store rejects the writes of a client that has lost the lock.
 
 use fencepost_document::SourceText;
 
@@ -50,7 +53,8 @@ pub(super) const EXPIRY: ComponentParameter = ComponentParameter {
     default: Some("clock"),
 };
 
-/// An editor inserts `example` if the key is missing, so it is never `"off"`.
+/// The parameter `fencing`, which allows the rules in `one_of`. An editor inserts `example` if the key is missing, so the example
+/// is never `"off"`.
 const fn fencing(example: &'static str, one_of: &'static [&'static str]) -> ComponentParameter {
     ComponentParameter {
         key: key("fencing", example)

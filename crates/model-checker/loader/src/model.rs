@@ -31,18 +31,18 @@ pub struct Model {
     pub(super) fencing: Option<Fencing>,
     /// The storage that has replaced the model's own.
     pub storage: Option<Storage>,
-    /// The default for a model without a storage.
+    /// The settings of the single faults that the report on a storage lists. A model without a storage has the default value here.
     pub storage_faults: StorageFaults,
-    /// `None` if the model has its own code for the work.
+    /// The settings of the built-in client code for the storage. `None` if the model has its own code for that work.
     pub work: Option<StorageWork>,
-    /// The `require` key. Without it, every property but the notes is required.
+    /// The `require` key. Without it, every property is required except the notes, whose violations are only informational.
     pub(super) required: Option<Vec<PropertyId>>,
     /// The `accept` key, as far as it applies to this configuration.
     pub accepted: Vec<PropertyId>,
-    /// Computed when it is first needed.
+    /// The analysis of the data that clients share. It is computed when it is first needed.
     pub(super) shared_data: OnceLock<SharedData>,
     pub(super) line: String,
-    /// The phrases of that line that describe crashes, clocks and the network.
+    /// The phrases of the one-line summary, `line`, that describe crashes, clocks and the network.
     pub(super) environment: Vec<String>,
     pub(super) rounded: Vec<String>,
     pub(super) warnings: Vec<Warning>,
@@ -68,7 +68,7 @@ pub struct StorageWork {
     pub longest: Option<String>,
     /// Whether `unlock` is `before-commit`.
     pub unlocks_early: bool,
-    /// `None` if the model names no such setting.
+    /// The setting that stops the work when the lock is in doubt. `None` if the model names no such setting.
     pub stopping: Option<Stopping>,
     pub(crate) delivery: Delivery,
 }
@@ -83,7 +83,8 @@ impl Model {
         }
     }
 
-    /// The model, and then its versions with [larger links](Program::with_larger_links), which a search may have needed.
+    /// Yields the model, and then its versions with [larger links](Program::with_larger_links), which a search may have needed. A
+    /// link is a connection, and its size is the number of messages that can be in flight on it.
     pub fn with_growing_links(self) -> impl Iterator<Item = Model> {
         let larger = |model: &Model| {
             Some(Model {

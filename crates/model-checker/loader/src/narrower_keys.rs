@@ -44,7 +44,7 @@ impl PartialOption {
     /// A narrower key that has the same value as the option does not count.
     #[must_use]
     pub fn all(file: &ModelFile, variant: Option<&str>, options: &[Override]) -> Vec<Self> {
-        // That key is meant to replace the others.
+        // The key that selects a single fault is meant to replace the other fault settings, so nothing is reported with it.
         if options.is_empty()
             || options
                 .iter()
@@ -74,7 +74,7 @@ impl PartialOption {
         options.iter().filter_map(partial).collect()
     }
 
-    /// For the whole dotted key that a command varies.
+    /// Finds the targets that `key` does not reach. `key` is the whole dotted key whose value a command varies.
     #[must_use]
     pub fn varied(
         file: &ModelFile,
@@ -113,7 +113,8 @@ impl PartialOption {
     }
 }
 
-/// The key of a fault, as `adversary` + `worker` + `pauses` + `length`.
+/// The key of a fault setting, split into its parts. In `adversary.worker.pauses.length`, the table is `adversary`, the target is
+/// `worker`, the rule is `pauses` and the field is `length`.
 struct FaultKey<'a> {
     table: &'a str,
     target: Vec<&'a str>,
@@ -141,7 +142,8 @@ impl<'a> FaultKey<'a> {
     }
 }
 
-/// The keys that replace this one, each with its target. Unless the key `is_varied`, they need another value.
+/// Returns the keys that replace `key`, each with its target. A narrower key with the same value as `key` only counts if
+/// `is_varied` is set, which means that a command will change the value of `key`.
 pub(super) fn narrower_keys(root: &Node, key: &str, is_varied: bool) -> BTreeMap<String, String> {
     let all = leaves(root).into_iter();
     let all = BTreeMap::from_iter(all.map(|(key, node)| (key, Meaning::of(node))));
@@ -151,7 +153,7 @@ pub(super) fn narrower_keys(root: &Node, key: &str, is_varied: bool) -> BTreeMap
     }
 }
 
-/// The copies of a client that have their own value.
+/// Finds the copies of a client that have their own value for the parameter `key`.
 fn of_parameter(
     all: &BTreeMap<String, Meaning>,
     key: &str,
@@ -176,6 +178,7 @@ fn of_fault(
         .iter()
         .filter_map(|(key, value)| Some((FaultKey::parse(key)?, value)));
     let rules = Vec::from_iter(rules.filter(|(key, _)| key.is_same_fault(option)));
+    // These are the fault's settings for one target, in a form that can be compared. The list is empty if the fault is off.
     let values = |target: &[&str]| {
         let own = rules
             .iter()

@@ -1,4 +1,5 @@
-//! Which properties apply to a model.
+//! Decides which properties apply to a model or to a set of jobs. A *property* is a requirement that the checker proves or refutes,
+//! such as `lost-update`. A property that does not apply is called *not asked*.
 
 use fencepost_document::SpecError;
 use fencepost_document::wording::{did_you_mean, listed, quoted};
@@ -12,13 +13,13 @@ pub trait Properties {
     /// The property that a name means here.
     fn resolve(&self, id: PropertyId) -> PropertyId;
 
-    /// The names beside those of the predefined properties.
+    /// The names that are valid in addition to the names of the predefined properties.
     fn declared_names(&self) -> Vec<&str>;
 
     /// Why nothing could violate the property, if that is so.
     fn reason_to_skip(&self, id: PropertyId) -> Option<String>;
 
-    /// `None` unless the property is a reachability goal.
+    /// Describes the property if it is a goal, which asks whether a situation can be reached. Returns `None` otherwise.
     fn goal(&self, id: PropertyId) -> Option<PropertyInfo<'_>>;
 
     /// Checks that a property is predefined or declared.

@@ -1,4 +1,8 @@
-//! Words what the resolver has noticed about the durations and annotations in code.
+//! Turns the resolver's remarks about durations and annotations in a model's code into messages.
+//!
+//! An *omission* is an error about an incomplete model: the model is still searched, but its check cannot pass. An *annotation*,
+//! such as `hold` or `under`, tells the checker what a client believes or intends. A *mark* is the annotation `indefinitely`, which
+//! says that work under a lock may last for ever.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +17,8 @@ use fencepost_language::syntax::ast::Span;
 use crate::code::Source;
 use crate::threads::Declaration;
 
-/// The roundings, one phrase each, and an omission for each time without a unit. One step needs no unit.
+/// Returns a phrase for each duration that was rounded, and an omission for each time without a unit. A time that equals one step
+/// does not need a unit.
 pub(crate) fn worded(
     program: &Program,
     remarks: &BTreeSet<Remark>,
@@ -105,7 +110,7 @@ pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Sp
             .filter(|_| *why == Unclear::Unstated)
             .map(|declaration| declaration.span);
         let omission = SpecError::at(&place(site, span), title, label).help([help]);
-        // Copies with their own parameters have the same text.
+        // Copies of a client that have their own parameters share the same source text, and so can give the same message.
         if !omissions.contains(&omission) {
             omissions.push(omission);
         }

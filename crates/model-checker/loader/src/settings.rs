@@ -10,7 +10,7 @@ use fencepost_language::settings::Override;
 use crate::meaning::Meaning;
 use crate::storage::unlock;
 
-/// Variants override the model, and the command line overrides variants.
+/// The layer, or precedence, of a variant's settings. Variants override the model, and the command line overrides variants.
 pub(crate) const VARIANT_LAYER: usize = 1;
 
 const FAULTS: [&str; 3] = ["adversary", "network", "clock"];
@@ -22,7 +22,7 @@ const IMPLICIT_TABLES: [&str; 2] = ["parameter", "service"];
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Settings(BTreeMap<String, Setting>);
 
-/// A value, which equals its other spellings.
+/// The value of a setting. Different spellings of one value, such as `90s` and `1m30s`, are equal.
 #[derive(Clone, Debug, Eq)]
 struct Setting {
     written: String,
@@ -53,7 +53,7 @@ impl fmt::Display for Change {
     }
 }
 
-/// Another setting with the same origin.
+/// Builds a setting with a new key and value, whose errors point to the location of `origin`.
 pub(super) fn derived(origin: &Entry, key: &str, value: Value) -> Entry {
     let mut entry = origin.clone();
     (entry.key, entry.node.value) = (key.to_owned(), value);
@@ -64,7 +64,7 @@ pub(super) fn derived(origin: &Entry, key: &str, value: Value) -> Entry {
 pub(super) fn leaves(root: &Node) -> Vec<(String, &Node)> {
     let mut leaves = Vec::new();
     let entries = root.entries().iter();
-    // These change no verdict.
+    // These keys are left out because they do not change any verdict.
     for entry in
         entries.filter(|entry| !["accept", "require", "limit", "storage"].contains(&&*entry.key))
     {

@@ -1,4 +1,7 @@
 //! Reads `[time]` and the keys that hold a time: ticks, or durations if the model sets `time.step`.
+//!
+//! A model that sets `time.step` is called *timed*. In both kinds of model, a time is stored as `Ticks`. In a timed model, that
+//! number is an index into the list of durations, so times must be compared with `Times::length`.
 
 use std::ops::RangeInclusive;
 
@@ -161,30 +164,30 @@ impl Times {
         self.timing.as_ref().map(|timing| timing.duration(time))
     }
 
-    /// A key by which times compare.
+    /// Returns the length of a time in ticks or nanoseconds, by which times can be compared.
     pub(crate) fn length(&self, time: Ticks) -> i64 {
         self.duration(time).unwrap_or(time.into())
     }
 
-    /// `3 ticks` or `30 s`.
+    /// Formats a time for a sentence, as `3 ticks` or `30 s`.
     pub(crate) fn described(&self, time: Ticks) -> String {
         self.duration(time)
             .map_or_else(|| counted(time, "tick"), duration::format)
     }
 
-    /// `3` or `30 s`.
+    /// Formats a time without the word "ticks", as `3` or `30 s`.
     pub(crate) fn brief(&self, time: Ticks) -> String {
         self.duration(time)
             .map_or_else(|| time.to_string(), duration::format)
     }
 
-    /// `3` or `30s`.
+    /// Formats a time for a model's code, as `3` or `30s`.
     pub(crate) fn in_code(&self, time: Ticks) -> String {
         self.duration(time)
             .map_or_else(|| time.to_string(), duration::literal)
     }
 
-    /// `3` or `"30s"`.
+    /// Formats a time as a TOML value, as `3` or `"30s"`.
     pub(crate) fn in_toml(&self, time: Ticks) -> String {
         let quote = if self.is_timed() { "\"" } else { "" };
         format!("{quote}{}{quote}", self.in_code(time))

@@ -1,4 +1,7 @@
-//! Describes fault budgets and message limits as the bounds listed with a verdict.
+//! Words the limits of a model, such as "at most 1 crash". Reports list these *bounds* with a verdict, because a proof says nothing
+//! about executions beyond them.
+//!
+//! A *budget* is the number of times that a fault can happen. A budget or a length of `None` is unlimited, and so is not a bound.
 
 use crate::times::Times;
 use fencepost_document::fraction::Fraction;
@@ -125,7 +128,7 @@ pub(super) fn clocks(decl: &ClockDecl, times: &Times) -> Vec<String> {
     offset.into_iter().chain(rate).chain(jump).collect()
 }
 
-/// The distance from 1 of two rates that lie evenly around it.
+/// Returns the drift if there are two rates at the same distance from 1. For example, 0.99 and 1.01 give 1%.
 fn drift(rates: &[Rate]) -> Option<Fraction> {
     let excess = |rate: &Rate| {
         let (own, of) = (i64::from(rate.own), i64::from(rate.of));
@@ -179,6 +182,7 @@ pub(super) fn lost(rule: &LossDecl) -> (&'static str, String) {
     let what = match rule.what {
         LossKind::Request => "lost request",
         LossKind::Answer => "lost answer",
+        // A rule that loses nothing duplicates requests instead.
         LossKind::Nothing => "doubled request",
     };
     let of = match &rule.operation {

@@ -1,4 +1,8 @@
-//! Tells the resolver's errors that need a fix from those that may only follow from code that could not be read.
+//! Suppresses errors that may only be consequences of an earlier error.
+//!
+//! After a syntax error, the loader skips the statement and still runs the resolver, which checks names and types. The resolver
+//! then also complains about names that the skipped text would have declared or used. This file records the skipped text and its
+//! names, so that only the errors that are independent of them are reported.
 
 use std::collections::HashSet;
 
@@ -20,10 +24,11 @@ pub(crate) struct Broken {
     pub(super) lacks_service: bool,
     /// The syntax errors in code.
     errors: Vec<SpecError>,
-    /// The code that they affect, by source.
+    /// The code that the syntax errors affect, as pairs of a source index and a span.
     spans: Vec<(u16, Span)>,
     /// The names that the skipped text may declare, assign or use.
     names: HashSet<String>,
+    /// Whether a `[property]` table was left out.
     lacks_property: bool,
 }
 
@@ -61,7 +66,7 @@ impl Broken {
         }
     }
 
-    /// Adds the syntax errors to those of the tables, and drops those that may follow from them.
+    /// Adds the syntax errors to the errors of the TOML tables, and drops the table errors that may follow from a syntax error.
     pub(super) fn report(&mut self, decl: &ModelDecl, errors: &mut Errors) {
         if self.errors.is_empty() {
             return;
@@ -74,7 +79,7 @@ impl Broken {
         self.spread(decl);
     }
 
-    /// Adds the names that take their types from those recorded so far.
+    /// Adds every name whose type is inferred from a name that is already recorded, and repeats that until no name is added.
     fn spread(&mut self, decl: &ModelDecl) {
         if ["grant", "hold"].iter().any(|it| self.names.contains(*it)) {
             self.names
@@ -128,7 +133,8 @@ impl Broken {
     }
 }
 
-/// Without the `lock` of `lock.release`, which says little about the line.
+/// The names in a line. A name before a dot, such as the `lock` of `lock.release`, is left out because it says little about the
+/// line.
 fn names<'a>(line: &'a Line<'_>) -> impl Iterator<Item = &'a str> {
     let tokens = line.tokens.iter().enumerate();
     let names = tokens.filter(|(at, it)| it.can_be_name() && line.text(at + 1) != ".");
@@ -166,7 +172,8 @@ fn routine<'a>(lines: &'a [Line<'_>], at: usize) -> Option<&'a str> {
     matches!(head.text(0), "operation" | "procedure").then(|| head.text(1))
 }
 
-/// The first line with its blocks and further branches. A label's other statements do not belong to it.
+/// The lines of the first statement, including its blocks and its further branches such as `else`. Further statements under the
+/// same label are not included.
 fn statement<'a>(lines: &'a [Line<'a>]) -> &'a [Line<'a>] {
     let first = &lines[0];
     let indent = match &first.tokens[..] {

@@ -1,4 +1,5 @@
-//! Reads `[client.NAME]`: a client kind and its uniquely named copies.
+//! Reads the tables `[client.NAME]`. Each table declares a client *kind*, which has the code. The *copies* of a kind are the
+//! clients that run this code, and each copy has a unique name.
 
 use fencepost_document::fields::{Field, Fields};
 use fencepost_document::node::{Entry, Node, Value};
@@ -199,7 +200,7 @@ impl Names {
         name.to_string()
     }
 
-    /// The next capital letter that is free. There are more than clients.
+    /// Takes the next capital letter that is not yet the name of a client. There are more letters than a model can have clients.
     fn letter(&mut self) -> String {
         let is_free = |name: &String| !self.given.contains(name) && !self.used.contains(name);
         let letter = ('A'..='Z').map(String::from).find(is_free);

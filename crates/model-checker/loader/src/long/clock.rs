@@ -1,4 +1,7 @@
 //! Reads `[clock]` and `[clock.NAME]`: offsets, rates and jumps.
+//!
+//! The *offset* is how far a clock is ahead or behind, the *rate* is its speed relative to true time, and a *jump* is a sudden
+//! change of its reading. `[clock]` sets the defaults, and `[clock.NAME]` applies to the named machine.
 
 use fencepost_document::SpecError;
 use fencepost_document::fields::{Field, Fields};
@@ -17,7 +20,8 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         return;
     };
     let entries = reader.entries(&field);
-    // A service or a client can be named `drift`.
+    // Distinguish the keys of `[clock]` itself from the tables `[clock.NAME]`. A service or a client can be named `drift`, so a
+    // table with that name is not the key `drift`.
     let is_own = |entry: &&Entry| {
         keys::CLOCK.iter().any(|key| key.name == entry.key)
             && (entry.key != "drift" || entry.node.table().is_none())
@@ -113,7 +117,7 @@ fn offset(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Offset> {
     }
 }
 
-/// The index of a duration, with the sign that is written before it.
+/// Reads a duration that may be negative. Returns its index in the model's list of durations, negated if the duration is negative.
 fn signed_duration(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<i16> {
     let mut size = field.node.clone();
     let negated = field.node.text().and_then(|it| it.strip_prefix('-'));

@@ -68,7 +68,7 @@ fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, tab
         let path = format!("{table}.{IN_FLIGHT}");
         let node = &entry.node;
         let max = reader.number(&Field { path, node }, keys::IN_FLIGHT);
-        // A placeholder avoids also reporting the invalid key as missing.
+        // An invalid value is replaced by 1, so that the key is not also reported as missing.
         let max = max.and_then(|max| u8::try_from(max).ok()).unwrap_or(1);
         let services = reader.decl.services[of.clone()].iter_mut();
         let delays = services.filter_map(|service| service.delay.as_mut());
@@ -108,7 +108,8 @@ fn unbounded_range(max: &Node) -> SpecError {
     ])
 }
 
-/// `[1, 2]`, `2` for exactly so long, `"any"` or `"none"`.
+/// Reads a `delay`, which is a range such as `[1, 2]`, an exact time such as `2`, `"any"` or `"none"`. Returns `Some(None)` for
+/// `"none"`, and `None` after an error.
 #[allow(clippy::option_option, reason = "an absent delay is not an error")]
 fn delay(reader: &mut Reader<'_>, entry: &Entry, path: String) -> Option<Option<Delay>> {
     let node = &entry.node;

@@ -2,6 +2,9 @@
 //!
 //! Invalid values are reported and replaced by placeholders, so that other keys and the code are
 //! still checked.
+//!
+//! The *long form* of a model file declares services and clients with code. The *resolver*, in the crate `language`, checks the
+//! names and types of that code and builds the program.
 
 mod adversary;
 mod bounds;
@@ -43,8 +46,9 @@ pub(super) struct LongForm {
     pub has_invalid_durations: bool,
     pub properties: Vec<PropertyDecl>,
     pub sources: Vec<Source>,
-    /// Indexed by location key.
+    /// The locations in the file. The declarations refer to them by their index in this list.
     pub places: Vec<Location>,
+    /// The limits within which a proof holds, as phrases such as "at most 1 crash".
     pub bounds: Vec<String>,
     /// A one-line summary of the settings that affect verdicts.
     pub line: String,
@@ -55,12 +59,13 @@ pub(super) struct LongForm {
 }
 
 impl LongForm {
-    /// The phrases of the line that describe crashes, clocks and the network.
+    /// The phrases of the one-line summary that describe crashes, clocks and the network.
     pub(super) fn environment(&self) -> Vec<String> {
         summary::environment(&self.decl, &self.times)
     }
 }
 
+/// Reads all tables, and adds their errors to `errors`. `as_written` says that no overrides have been applied to the document.
 pub(super) fn read(
     root: &Node,
     directory: Option<&Directory>,

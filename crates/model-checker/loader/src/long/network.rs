@@ -1,5 +1,8 @@
 //! Reads `[network]`: budgets for `loss`, `lost-answers` and `duplicates`, globally, per service or
 //! per operation.
+//!
+//! A *budget* is the number of times that a fault can happen, and `None` means any number. Duplicates are stored as
+//! `LossKind::Nothing`, and are only possible for a service that has a message delay.
 
 use fencepost_document::SpecError;
 use fencepost_document::fields::{Field, Fields};
@@ -47,7 +50,8 @@ fn allowed<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
     keys.chain(names).collect()
 }
 
-/// A global rule. Budgets are per service, so a finite one cannot span several.
+/// Reads a rule directly under `[network]`, which applies to all services. Budgets are counted per service, so a finite budget
+/// cannot span several services.
 fn of_all(reader: &mut Reader<'_>, entry: &Entry, path: String, what: LossKind) {
     let concerned = reader.decl.services.iter();
     let concerned =
@@ -74,7 +78,7 @@ fn of_all(reader: &mut Reader<'_>, entry: &Entry, path: String, what: LossKind) 
     }
 }
 
-/// `[network.lock]`, `[network.lock.acquire]`.
+/// Reads the table of one service, such as `[network.lock]`, and the tables of its operations, such as `[network.lock.acquire]`.
 fn of_service(reader: &mut Reader<'_>, entry: &Entry, path: String) {
     let services = || reader.decl.services.iter();
     let Some(service) = services().find(|service| service.name == entry.key) else {

@@ -49,7 +49,7 @@ pub(super) fn component(
     component
 }
 
-/// Returns the source index.
+/// Loads and parses the code of a table, and returns its index in `reader.sources`. Returns `None` after an error.
 pub(super) fn code(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Option<u16> {
     let given: Vec<Field<'_>> = ["code", "file", "use"]
         .into_iter()
@@ -73,7 +73,7 @@ pub(super) fn code(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Option<u16> 
         Some("file") => read_relative(reader.directory, field),
         _ => match field.node.text().and_then(Component::named) {
             Some(component) => Ok(component.source()),
-            // Already reported.
+            // The function `component` has already reported the unknown name.
             None => {
                 reader.broken.lacks_code = true;
                 return None;
@@ -85,7 +85,7 @@ pub(super) fn code(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Option<u16> 
     source.map(|source| intern(reader, source))
 }
 
-/// Interns and parses a source.
+/// Parses a source and adds it to `reader.sources`, unless it is there already. Returns its index.
 fn intern(reader: &mut Reader<'_>, source: Source) -> u16 {
     if let Some(known) = reader.sources.iter().position(|known| *known == source) {
         return u16::try_from(known).unwrap_or(u16::MAX);

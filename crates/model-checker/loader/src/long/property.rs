@@ -17,7 +17,7 @@ use super::reader::{self, Reader};
 use crate::code::Source;
 use crate::keys;
 
-/// Returns no property if any code is missing, since its names may be missing.
+/// Reads all `[property]` tables. Returns no properties if any code is missing, because they may use names that the code declares.
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Vec<PropertyDecl> {
     let Some(field) = fields.optional("property") else {
         return Vec::new();
@@ -92,7 +92,8 @@ fn name(entry: &Entry, has_clients: bool) -> Result<String, SpecError> {
     Err(SpecError::at(&entry.key_place, title, "a built-in property").help(["choose another name"]))
 }
 
-/// The key that decides the kind of a property. Only those of a response can be combined.
+/// Returns the key that decides the kind of a property. Only the keys of a response property (`whenever`, `eventually`, `within`
+/// and `for-each`) can be combined.
 fn operator(fields: &Fields<'_>) -> Result<&'static str, SpecError> {
     const HELP: &str =
         "a property has either `always`, or `reachable`, or `whenever` and `eventually`";
@@ -127,7 +128,7 @@ fn operator(fields: &Fields<'_>) -> Result<&'static str, SpecError> {
     }
 }
 
-/// Parses a string and registers it as a source.
+/// Parses a string and registers it as a source. Returns the index of the source and the syntax tree.
 fn parsed<T>(
     reader: &mut Reader<'_>,
     field: &Field<'_>,

@@ -1,4 +1,7 @@
 //! Reads `rate` and `drift`: the speeds at which a clock can run.
+//!
+//! A `Rate` is the fraction `own / of`: the clock advances by `own` while true time advances by `of`. In a model that counts ticks,
+//! the clock's position within this cycle of `of` ticks is its *phase*. A *timed* model uses real durations instead of ticks.
 
 use fencepost_document::fields::Field;
 use fencepost_document::fraction::Fraction;
@@ -13,7 +16,7 @@ use crate::{keys, times};
 /// The initial phase is one nondeterministic choice, which has at most 255 options.
 const MAX_PHASES: usize = 255;
 
-/// One rate, or a list.
+/// Reads `rate`, which is one rate or a list of rates.
 pub(super) fn listed(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<Rate>> {
     let mut rates: Vec<Rate> = Vec::new();
     for node in field
@@ -40,7 +43,7 @@ pub(super) fn listed(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<R
     Some(rates)
 }
 
-/// `0.99`, `"9/8"`, `"speed/8"` or `"1 + drift"`.
+/// Reads one rate, such as `0.99`, `"9/8"`, `"speed/8"` or `"1 + drift"`.
 fn rate(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Rate> {
     let is_timed = reader.times.is_timed();
     let value = match &field.node.value {
@@ -69,7 +72,10 @@ fn rate(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Rate> {
     rate
 }
 
-/// Between whole numbers, the first `/` separates the terms: `"speed + 1/8"` is `(speed + 1) / 8`.
+/// Evaluates a rate that is written as a string. If both sides of the first `/` are whole numbers, that `/` separates the numerator
+/// from the denominator, so `"speed + 1/8"` is `(speed + 1) / 8`.
+///
+/// Returns `None` after an error has been reported, and `Some(None)` for a division by 0.
 #[allow(clippy::option_option, reason = "the caller reports a division by 0")]
 fn quotient(reader: &mut Reader<'_>, field: &Field<'_>, text: &str) -> Option<Option<Fraction>> {
     let term = |text: &str| {
@@ -103,7 +109,8 @@ fn represented(value: Fraction, is_timed: bool) -> Option<Rate> {
     (own > 0 && fits).then_some(Rate { own, of })
 }
 
-/// `drift = "1%"`: the rates 0.99 and 1.01. Timed proofs cover the rates between them; in ticks, 1 is added.
+/// Reads `drift`. For example, `drift = "1%"` gives the rates 0.99 and 1.01. A proof in a timed model covers all rates between the
+/// two. In a model that counts ticks, the rate 1 is added to the list.
 pub(super) fn of_drift(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<Rate>> {
     let drift = match (&field.node.value, field.node.fraction()) {
         (Value::Text(text), _) if text.trim_start().starts_with('-') => None,
@@ -145,7 +152,7 @@ pub(super) fn of_drift(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec
     }
 }
 
-/// The narrowest range of representable rates that includes this one.
+/// Returns the narrowest range of representable rates that includes the range from `slowest` to `fastest`.
 fn enclosing(slowest: Fraction, fastest: Fraction) -> Option<[Rate; 2]> {
     let nearest = |value: Fraction, is_above: bool| {
         let (numerator, denominator) = value.terms();

@@ -1,4 +1,7 @@
 //! The shared state of the long-form table readers, with helpers for numbers, budgets and names.
+//!
+//! A helper that returns `Option` adds its error to `errors` and returns `None`, so that reading can continue. A *budget* is the
+//! number of times that a fault can happen. A *timed* model uses real durations such as `30s`, and any other model counts ticks.
 
 use std::ops::RangeInclusive;
 
@@ -24,12 +27,14 @@ pub(super) struct Reader<'a> {
     pub(super) parse_cache: &'a ParseCache,
     /// The base directory of included files.
     pub(super) directory: Option<&'a Directory>,
+    /// The declarations that have been read so far.
     pub(super) decl: ModelDecl,
     pub(super) times: Times,
     pub(super) sources: Vec<Source>,
     pub(super) places: Vec<Location>,
     /// The fencing rules of the library components in use.
     pub(super) rules: Vec<Fencing>,
+    /// The parts of the model that were skipped because of errors.
     pub(super) broken: Broken,
     /// Whether there are no overrides. Only then are unused parameters errors, since an override
     /// can replace a use.
@@ -127,7 +132,8 @@ impl Reader<'_> {
         self.errors.take(amount)
     }
 
-    /// Reads a number of ticks in this range, or in a timed model any duration.
+    /// Reads a number of ticks in this range. In a timed model, reads any duration and returns its index in the model's list of
+    /// durations.
     pub(super) fn time(&mut self, field: &Field<'_>, ticks: RangeInclusive<u16>) -> Option<u16> {
         if self.times.is_timed() {
             self.errors.take(

@@ -1,4 +1,7 @@
 //! Reads `[service.NAME]`: the number of servers, the quorum and the code.
+//!
+//! The *quorum* is the number of servers that must grant a lock before a client holds it. A *component* is built-in code that a
+//! service selects with `use`.
 
 use fencepost_document::SpecError;
 use fencepost_document::fields::{Field, Fields};
@@ -67,7 +70,8 @@ fn read(reader: &mut Reader<'_>, entry: &Entry) {
     }
 }
 
-/// The rules of a storage are not those of [`Fencing`](crate::fencing::Fencing).
+/// Returns the fencing rule of a component. A storage, such as `library/sql`, gives `None`, because its rules are not the rules of
+/// [`Fencing`](crate::fencing::Fencing).
 fn rule(
     component: &Component,
     parameters: &[fencepost_language::resolve::declaration::Parameter],
@@ -88,7 +92,7 @@ fn servers(reader: &mut Reader<'_>, fields: &Fields<'_>) -> u8 {
         .unwrap_or(1)
 }
 
-/// `None` means a majority.
+/// Reads `quorum`. `None` means a majority, and is also the result after an invalid number.
 fn quorum(reader: &mut Reader<'_>, field: &Field<'_>, servers: u8) -> Option<u8> {
     if field.node.text() == Some("majority") {
         return None;

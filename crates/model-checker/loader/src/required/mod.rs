@@ -1,4 +1,7 @@
 //! Which properties a model requires: by its keys `require` and `accept`, or by default.
+//!
+//! A violation of a *required* property fails the check. A violation of a *note* is only reported. A *blind write* is a write whose
+//! value does not depend on an earlier read, and a *grant* is a period in which the lock service has given the lock to one client.
 
 pub(crate) mod accepted;
 pub(crate) mod overlap;
@@ -14,7 +17,7 @@ use fencepost_semantics::property::{Property, PropertyId, has_blind_write};
 use crate::{Model, Properties};
 
 impl Model {
-    /// The properties that show whether data or effects come to harm.
+    /// The properties whose violation means that data is corrupted or an effect is repeated.
     pub const HARM: [Property; 5] = [
         Property::StaleOverwrite,
         Property::LostUpdate,
@@ -44,8 +47,8 @@ impl Model {
         }
     }
 
-    /// The model in which only a blind write without a grant violates `unlocked-write`. That is required by default, so this
-    /// is `None` if the model lists its requirements, accepts the property, or has no blind write.
+    /// Returns the model in which only a blind write without a grant violates `unlocked-write`. The absence of these writes is
+    /// required by default. Returns `None` if the model lists its requirements, accepts the property, or has no blind write.
     #[must_use]
     pub fn forbidding_writes_without_grant(&self) -> Option<Model> {
         self.forbids_writes_without_grant().then(|| {
@@ -93,7 +96,7 @@ impl Model {
         Ok(self)
     }
 
-    /// A requirement that cannot be checked is not met.
+    /// Marks the model as incomplete if a required property cannot be checked, so that the check cannot pass.
     pub(crate) fn check_requirement(&mut self, id: PropertyId, node: &Node) {
         self.omissions.extend(unchecked(self, id, node));
     }

@@ -1,4 +1,7 @@
 //! Applies variant settings and `--set` overrides to short-form documents.
+//!
+//! A *short-form* model has only settings, in the tables `lock`, `resource`, `adversary` and `client`. A *layer* records whether a
+//! value comes from the file, a variant or the command line.
 
 use fencepost_document::SpecError;
 use fencepost_document::help::Help;

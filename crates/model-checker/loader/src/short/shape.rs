@@ -1,4 +1,7 @@
 //! The data types of a validated short-form model.
+//!
+//! A *short-form* model has settings instead of code: one lock service, one resource that stores the data, and clients that each
+//! run a list of predefined steps. One run of that list is a *round*. A `Bound` of `None` is unlimited.
 
 use fencepost_language::program::Bound;
 use fencepost_language::program::timing::Nanos;
@@ -12,7 +15,7 @@ pub(crate) type Ticks = u16;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Short {
-    /// The meaning of the `Ticks` in the other fields.
+    /// Says whether the `Ticks` in the other fields count ticks or are indexes into a list of durations.
     pub times: Times,
     pub lock: Lock,
     pub clients: Vec<ClientSetup>,
@@ -43,11 +46,12 @@ pub(crate) enum Expiry {
     Never,
 }
 
+/// Which lock servers an attempt to acquire the lock reaches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Reach {
     All,
-    /// Any non-empty subset, chosen again in each attempt. The counters drift apart (study guide,
-    /// 5.2), tokens can no longer be renamed to their rank, and attempts have to be bounded.
+    /// Any non-empty subset, chosen again in each attempt. The servers' counters then drift apart (study guide, 5.2). The search
+    /// can no longer store only the order of the tokens, so the number of attempts has to be bounded.
     Any,
 }
 
@@ -88,7 +92,7 @@ pub(crate) enum Step {
     Check,
     /// Look at the local clock, and give up if the lease must have run out by now.
     CheckDeadline,
-    /// Raise the resource's bar to the client's own token before reading.
+    /// Before reading, raise the highest token that the resource has seen to the client's own fencing token.
     Seal,
 }
 

@@ -20,7 +20,7 @@ use crate::Model;
 use crate::code::names;
 
 impl Model {
-    /// The text of the model without a lock, if its proofs of safety also hold for this model. It has the same clients.
+    /// Returns the text of the model without a lock, if its proofs of safety also hold for this model. It has the same clients.
     ///
     /// With `is_late`, each message can take any time, so that a write can outlast its timeout. That covers lost messages too.
     #[must_use]
@@ -45,6 +45,8 @@ impl Model {
         let service = &program.services[store];
         let of_store = BTreeSet::from_iter(service.codes());
         let calls_store = |line: &Instruction| matches!(line, Instruction::Call(call) | Instruction::Send(call) if call.service == store);
+        // Outside the store, no code may write data or have an effect, and only the appended procedure may call the store. That
+        // procedure begins after the model's `own` code, which must not use the procedure's internal names.
         let is_untouched = program.reachable_codes().difference(&of_store).all(|id| {
             let code = &program.codes[*id];
             let own = self.sources[usize::from(code.source)].own_code();
@@ -77,6 +79,8 @@ impl Model {
         } else {
             (Delivery::Reliable, String::new())
         };
+        // Each client may have only one thread that calls the store, and the generated network must have all the faults that this
+        // model's calls can meet. The first of a storage's rules is `off`, which is excluded.
         let applies = is_untouched
             && !is_shared
             && workers.all(|thread| clients.insert(program.client_of(thread)))

@@ -11,6 +11,7 @@ use super::kinds::Storage;
 /// The word for the model's own store.
 const OWN: &str = "own";
 
+/// The settings that decide the conditions.
 #[derive(Clone, Copy)]
 pub(crate) struct Chosen {
     pub storage: Option<Storage>,
@@ -18,7 +19,7 @@ pub(crate) struct Chosen {
     pub unlocks_early: bool,
     pub has_slow_start_up: bool,
     pub assumes_unique_tokens: bool,
-    /// Present for code of the library.
+    /// What the storage's operations return. It is present only for code of the library.
     pub library: Option<Answers>,
 }
 
@@ -29,9 +30,9 @@ pub(crate) enum Answers {
     Plain,
     /// A write returns the new version.
     WithVersion,
-    /// As `Plain`, and the work names its job, because a write may have had no answer.
+    /// A write answers yes or no, and the client sends the id of its job, because an earlier write may have got no response.
     WithJob,
-    /// As `WithJob`, and the store recognises older jobs than the last.
+    /// The client sends the id of its job, as with `WithJob`, and the store also recognises jobs that are older than the last job.
     WithAllJobs,
 }
 
@@ -116,7 +117,8 @@ fn blocks(statement: &mut Stmt) -> Vec<&mut Block> {
     }
 }
 
-/// `None` for any other condition. The resolver rejects one with a misspelt storage.
+/// Evaluates one of the special conditions. Returns `None` for any other condition. That includes a condition with a misspelt
+/// storage, which the resolver rejects later.
 fn decide(condition: &Expr, chosen: Chosen) -> Option<bool> {
     let Expr::Binary(left, operator, right) = condition else {
         return None;

@@ -41,7 +41,8 @@ pub(crate) const INTERNAL_NAMES: [&str; 7] = [
 /// The parameter for the timeout of a write.
 pub(crate) const TIMEOUT: &str = "storage-timeout";
 
-/// The timeout, as a model writes it.
+/// Returns the timeout of a write in the notation of the model file. The default is 60 seconds, or 8 ticks in a model without
+/// `[time]`.
 pub(crate) fn timeout(root: &Node) -> String {
     match root.get("parameter").and_then(|all| all.get(TIMEOUT)) {
         Some(stated) => stated
@@ -62,7 +63,7 @@ pub fn work_on_storage(code: &str) -> Option<Source> {
     is_named.then(|| Source::whole(&SourceText::file(format!("{NAME}{BUILT_IN}"), WRITE_WORK)))
 }
 
-/// Returns whether the code calls the procedure, and has none of that name itself.
+/// Appends `work-on-storage` to the code, if the code calls that procedure and does not define it. Returns whether it was appended.
 pub(crate) fn append(
     source: &mut Source,
     storage: Storage,
@@ -97,7 +98,9 @@ pub(crate) fn append(
     {
         text = text.replace(TIMEOUT, &timeout(root));
     }
-    // The read itself evaluates the token. Copying it first would be a step of its own.
+    // If possible, substitute the call's argument, the fencing token, into the text of the procedure, so that the read itself
+    // evaluates the token. Copying the token first would be a step of its own. Spaces replace the argument in the call, which keeps
+    // all offsets.
     let rest = code[at + NAME.len()..]
         .split(['\n', '#'])
         .next()
@@ -164,7 +167,8 @@ pub(crate) fn delivery(program: &Program, store: ServiceId, timeout: &str) -> De
             Some(timing) => (timing.duration(delay.most), duration::parse(timeout).ok()),
             None => (delay.most.into(), timeout.parse().ok()),
         };
-        // A clock can run fast.
+        // A request and its response each take up to `most`. If the model has inexact clocks, the margin is much larger, because a
+        // clock that runs fast shortens the timeout.
         let factor = if adversary.clocks.all.is_empty() {
             2
         } else {

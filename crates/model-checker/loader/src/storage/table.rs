@@ -1,4 +1,5 @@
-//! Reads the table `[storage]`.
+//! Reads the table `[storage]` of a model file. The option `--storage` replaces the model's own store by a built-in storage, such
+//! as an SQL database, and this table says how to adapt the model for that.
 
 use fencepost_document::fields::Field;
 use fencepost_document::node::{Entry, Node};
@@ -97,7 +98,7 @@ pub(crate) fn text<'a>(root: &'a Node, key: &str) -> Option<&'a str> {
     root.get("storage")?.get(key)?.text()
 }
 
-/// Keeps an option in the table, for the builder. A file cannot have such a key there.
+/// Stores a command-line option in the table, where the code that builds the model finds it. A file cannot have such a key there.
 pub(crate) fn record(root: &mut Node, option: &Entry) {
     if let Some(table) = root.get_mut("storage").and_then(Node::table_mut) {
         table.put(option.clone());

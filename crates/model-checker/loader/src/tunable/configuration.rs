@@ -1,4 +1,5 @@
-//! Reads what a configuration says about a numeric key.
+//! Finds the kind and the current value of a numeric key that the command `margin` varies. A *configuration* is a model file with a
+//! variant and `--set` overrides applied. A *budget* is the number of times that a fault can happen.
 
 use std::collections::BTreeMap;
 
@@ -113,7 +114,7 @@ impl<'a> Configuration<'a> {
         })
     }
 
-    /// `None` for a word such as `any`.
+    /// Evaluates a number or a duration. Returns `None` for a word such as `any`.
     fn amount(&self, node: Option<&Node>) -> Option<Amount> {
         let (path, node) = (String::new(), node?);
         evaluate::field(&Field { path, node }, &mut self.model.parameters.clone()).ok()
@@ -130,7 +131,8 @@ impl<'a> Configuration<'a> {
         (Kind::Delay { min }, self.amount(bounds.last()))
     }
 
-    /// A drift or an offset is 0 if no clock has one of these rules. A listed or inherited one gives `None`.
+    /// Returns the configured drift or offset of clocks. It is 0 if no clock has any of these `rules`, and `None` if the value is a
+    /// list or is inherited from another key.
     fn deviation(&self, key: &str, rules: &[&str]) -> Option<Amount> {
         let is_rule = |known: &String| matches!(path(known)[..], ["clock", .., rule] if rules.contains(&rule));
         if self.nodes.keys().any(is_rule) {
@@ -140,7 +142,8 @@ impl<'a> Configuration<'a> {
         }
     }
 
-    /// A fault that is off has length 0, and is allowed once at any other length.
+    /// Classifies the length of a pause or a partition. A fault that is off has length 0, and is allowed once at any other length.
+    /// `budget_key` is the key that holds the fault's budget.
     fn length(&self, key: &str, budget_key: &str) -> Result<Setting, SpecError> {
         let table = key.trim_end_matches(".length").to_string();
         let is_off = |node: &Node| node.text() == Some("none") || node.whole() == Some(0);

@@ -1,5 +1,8 @@
 //! A number or duration of a configuration that the command `margin` can vary: its current value, and the overrides that change
 //! it.
+//!
+//! A *configuration* is a model file with a variant and `--set` overrides applied. `margin` checks the model with different values
+//! of the key, to find the value at which the result changes.
 
 mod configuration;
 
@@ -47,14 +50,15 @@ enum Kind {
     /// The length of pauses or partitions.
     Length {
         table: String,
-        /// The budget to write beside it, unless the rule is a table already.
+        /// The number of times that the fault can happen, such as `count=1`, to write beside the length. `None` if the rule is a
+        /// table already.
         budget: Option<String>,
     },
     /// The largest offset of clocks.
     Offset,
     /// The largest drift of clocks.
     Drift {
-        /// In ticks, a drift is two rates and not the range between them.
+        /// Whether the drift covers all rates up to its value. In a model that counts ticks, the rates in between are not covered.
         is_range: bool,
     },
     /// Any other key, such as a parameter.
@@ -63,7 +67,7 @@ enum Kind {
 
 const MILLISECOND: i64 = 1_000_000;
 
-/// In parts per million.
+/// One percent, in parts per million.
 const PERCENT: i64 = 10_000;
 
 impl Tunable {

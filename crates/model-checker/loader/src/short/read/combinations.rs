@@ -1,4 +1,7 @@
 //! Rejects short-form settings that are valid individually but conflict.
+//!
+//! A *short-form* model has settings instead of code. With `lock.reach = "any"`, each attempt to acquire the lock may reach any
+//! subset of the servers. A *round* is one run of a client's steps.
 
 use fencepost_document::help::{Change, Help};
 use fencepost_document::node::Node;
@@ -29,9 +32,10 @@ pub(super) fn check(root: &Node, short: &Short) -> Result<(), SpecError> {
     Ok(())
 }
 
-/// One side of a conflict, with its label.
+/// One of two conflicting settings: its location, and the label that the error shows there.
 struct Side<'a>(&'a Location, &'a str);
 
+/// Builds the error for two conflicting settings. Its main location is the setting from the higher layer, such as an override.
 fn contradiction(title: &str, first: Side<'_>, second: Side<'_>) -> SpecError {
     let (primary, context) = if second.0.layer() > first.0.layer() {
         (second, first)
