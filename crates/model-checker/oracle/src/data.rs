@@ -1,4 +1,8 @@
-//! The properties that relate writes to grants, and `duplicate-effect`.
+//! Checks a recorded execution, the *history*, for the properties that relate writes to grants, and for `duplicate-effect`. Each
+//! check returns a *witness*, which has the events that violate the property, or `None` if the history does not violate it.
+//!
+//! A *grant* is a period in which a client has unexpired leases from a quorum of the servers. It is identified by the position in
+//! the history at which it began, so a newer grant compares greater. A *blind* write does not depend on an earlier read.
 
 use std::collections::HashMap;
 
@@ -33,6 +37,7 @@ impl Write {
     }
 }
 
+/// Lists the writes to values that a lock guards: the accepted writes if `accepted` is true, and otherwise the rejected writes.
 fn writes(history: &History<'_>, grants: &Grants<'_>, accepted: bool) -> Vec<Write> {
     let write = |(at, seen): (Position, &Observation)| {
         let (thread, data) = match *seen {
@@ -60,7 +65,8 @@ fn writes(history: &History<'_>, grants: &Grants<'_>, accepted: bool) -> Vec<Wri
     history.seen().filter_map(write).collect()
 }
 
-/// A write is accepted under an older grant than one already applied.
+/// Finds a write that is accepted after a write to the same value under a newer grant. Locks that allow several holders are
+/// ignored.
 pub(super) fn stale_overwrite(history: &History<'_>, grants: &Grants<'_>) -> Option<Witness> {
     let writes = writes(history, grants, true);
     writes
@@ -75,9 +81,11 @@ pub(super) fn stale_overwrite(history: &History<'_>, grants: &Grants<'_>) -> Opt
         })
 }
 
-/// A write is accepted from a client that holds no live quorum.
+/// Finds a write that is accepted from a client that does not have unexpired leases from a quorum.
 pub(super) fn unlocked_write(history: &History<'_>, grants: &Grants<'_>) -> Option<Witness> {
     let (program, leases) = (history.program, &grants.leases);
+    // With `ForbiddenWithoutGrant`, a write only counts if it is blind, the writer has never had a grant, another client holds the
+    // lock, and clients compete for the value.
     let intrudes = |write: &Write| {
         let holds = |other| {
             program
@@ -102,7 +110,7 @@ pub(super) fn unlocked_write(history: &History<'_>, grants: &Grants<'_>) -> Opti
         .map(|write| Witness::UnlockedWrite(write.data, write.action(grants)))
 }
 
-/// The newest holder's write is refused while its lease is live.
+/// Finds a write that is rejected although it was issued under the newest grant, and that grant has not ended.
 pub(super) fn false_rejection(history: &History<'_>, grants: &Grants<'_>) -> Option<Witness> {
     let write = writes(history, grants, false).into_iter().find(|it| {
         let newest = history
@@ -118,7 +126,7 @@ pub(super) fn false_rejection(history: &History<'_>, grants: &Grants<'_>) -> Opt
     Some(Witness::FalseRejection(write.data, write.action(grants)))
 }
 
-/// An effect happens twice for the same job.
+/// Finds an effect that happens twice for the same job. The job is named by the record directly before the effect.
 pub(super) fn duplicate_effect(history: &History<'_>) -> Option<Witness> {
     let mut done = HashMap::new();
     (1..)
@@ -133,6 +141,7 @@ pub(super) fn duplicate_effect(history: &History<'_>) -> Option<Witness> {
             };
             let job = match job {
                 Value::Grant { to, .. } => to.map_or(Value::None, Value::Client),
+                // A counter that was never incremented does not identify a job.
                 Value::Counter(0) => Value::None,
                 job => job.clone(),
             };

@@ -1,4 +1,9 @@
-//! Follows a history to find its leases and who acts under them, and checks the order of tokens.
+//! Goes through a recorded execution, the *history*, to find its leases and who acts under them. Also checks `foreign-release` and
+//! the order of fencing tokens.
+//!
+//! A *lease* is one server's promise of a lock to a client. A *grant* is a period in which a client has leases from a quorum, and
+//! is identified by the position in the history at which it began. An *agent* is a thread of a client, or the client's handlers. A
+//! release is *late* if it was meant for an earlier lease of the same client.
 
 use std::collections::BTreeMap;
 
@@ -11,13 +16,14 @@ use super::leases::{Lease, Leases};
 use super::releases::Release;
 use super::witness::{Action, Witness};
 
-/// Whom the `grant` fields name. A server may forget a lease that still runs.
+/// The client that each server's `grant` variable currently names. This is tracked apart from the leases, because a server may
+/// forget a lease that has not expired. The key is the lock, the server and, for a lock that allows several holders, the client.
 type Fields = BTreeMap<(LockId, ServerId, Option<ClientId>), ClientId>;
 
 pub(super) struct Grants<'a> {
     history: &'a History<'a>,
     pub(super) leases: Leases<'a>,
-    /// A running lease is cleared by another client's call, or by a late one of its own.
+    /// The first violation of `foreign-release`, such as an unexpired lease that is cleared by another client or by a late release.
     pub(super) foreign_release: Option<Witness>,
     pub(super) agents: Agents<'a>,
 }
@@ -80,6 +86,7 @@ impl<'a> Grants<'a> {
                 lease,
                 ..
             } => {
+                // The client gets a new grant if this server did not name it yet, and is the server that completes its quorum.
                 let is_renewal = fields.insert(field(lock, server, client), client) == Some(client);
                 let named = fields
                     .iter()
@@ -162,9 +169,11 @@ impl<'a> Grants<'a> {
             .grant(self.history.issuer(at)?, lock, self.history.issued(at))
     }
 
-    /// The first token of a grant is not higher than the first token of an earlier grant, or than any token shown
-    /// before it under an earlier grant or under none.
+    /// Finds a violation of `token-order`: the first token of a grant is not higher than the first token of an earlier grant, or
+    /// than any token that was shown before it under an earlier grant or without a grant. A client *shows* a token with `hold …
+    /// with`.
     pub(super) fn tokens_out_of_order(&self) -> Option<Witness> {
+        // Each entry has the lock, the grant, the `hold` with its token, and whether that was the first token of the grant.
         let mut shown: Vec<(_, _, (Action, u16), _)> = Vec::new();
         for (at, seen) in self.history.seen() {
             let Observation::Held {

@@ -1,4 +1,8 @@
 //! Leases as intervals in absolute time, the sequence of grants that they form, and their overlaps.
+//!
+//! A *lease* is one server's promise of a lock to a client, and it *runs* until it expires or is released. A *grant* begins when a
+//! client has running leases from a quorum of the servers, and is *live* for as long as that is true. A *position* is an index into
+//! the records of the execution. A client's *belief* that it holds the lock lasts from its `hold` to its `drop`.
 
 use fencepost_language::program::{ClientId, Instruction, LockId, Program, ServerId, Type};
 
@@ -11,7 +15,7 @@ pub(super) struct Lease {
     pub(super) server: ServerId,
     pub(super) client: ClientId,
     pub(super) from: Position,
-    /// The first tick in which it does not run.
+    /// The first tick in which the lease no longer runs.
     pub(super) expires: u64,
     pub(super) released: Option<Position>,
     /// Whether it only copies the promise of another server.
@@ -20,10 +24,10 @@ pub(super) struct Lease {
 
 pub(super) struct Leases<'a> {
     history: &'a History<'a>,
-    /// By lock.
+    /// For each lock, whether its servers copy each other's leases.
     is_replicated: Vec<bool>,
     pub(super) all: Vec<Lease>,
-    /// Where a client gains a quorum, in order.
+    /// The grants in order, each with the position at which the client gained a quorum.
     pub(super) begun: Vec<(Position, LockId, ClientId)>,
 }
 
@@ -38,6 +42,8 @@ impl<'a> Leases<'a> {
         }
     }
 
+    /// Records a lease, unless it has expired already. The lease begins a grant if it gives the client a quorum. With `is_new`, it
+    /// does so even if the client's earlier leases still formed a quorum, as when a server has forgotten them.
     pub(super) fn add(&mut self, lease: Lease, is_new: bool) {
         let Lease {
             lock, client, from, ..
@@ -98,7 +104,8 @@ impl<'a> Leases<'a> {
         servers.collect::<std::collections::BTreeSet<_>>().len()
     }
 
-    /// Whether a client has a live quorum just before a position. Without a `grant`, its belief stands for one.
+    /// Whether a client has running leases from a quorum just before a position. In a model without a `grant` variable, the
+    /// client's belief counts instead.
     pub(super) fn holds(&self, lock: LockId, client: ClientId, at: Position) -> bool {
         if self.history.program.sharing.is_implicit() {
             self.history.believes(client, lock, at)
@@ -178,7 +185,7 @@ impl<'a> Leases<'a> {
         }
     }
 
-    /// Conflicting leases of one server overlap.
+    /// Finds a violation of `grant-overlap`: one server has two conflicting leases at the same time.
     pub(super) fn leases_overlap(&self) -> Option<Witness> {
         self.all.iter().filter(|new| !new.is_copy).find_map(|new| {
             let lease = |client, lock| self.lease(lock, new.server, client, new.from);
@@ -189,7 +196,7 @@ impl<'a> Leases<'a> {
         })
     }
 
-    /// Clients that exclude each other hold a live quorum at the same instant.
+    /// Finds a violation of `double-grant`: clients that exclude each other have live grants at the same time.
     pub(super) fn quorums_overlap(&self) -> Option<Witness> {
         self.begun.iter().find_map(|&(at, lock, client)| {
             let new = self.history.claim(client, lock, at);

@@ -2,6 +2,10 @@
 //!
 //! It shares no code with the monitors of [`fencepost_semantics::property`] and uses none of the search's abstractions. Every
 //! counterexample is confirmed here before it is reported, and tests look for executions that contradict a proof.
+//!
+//! A *history* is the record of everything that happens in one execution, with actual values and times. A *counterexample* is an
+//! execution that the search has found to violate a property. A *witness* has the events that make up the violation. A
+//! counterexample to a liveness property, such as `stuck-lock`, ends in a *loop* of steps that can repeat for ever.
 
 mod agents;
 mod data;
@@ -34,7 +38,8 @@ use history::History;
 use progress::Cycle;
 pub use witness::{Action, Claim, Conflict, Contention, OutdatedUse, Starvation, Witness};
 
-/// The asked properties that an execution violates. With `loop_from`, the steps from there on repeat for ever.
+/// Returns a witness for each property in `asked` that the execution violates. With `loop_from`, the steps from that index on
+/// repeat for ever.
 fn violations<Key: Copy + Ord + Into<CheckId>>(
     execution: &Execution,
     asked: &[Key],
@@ -134,7 +139,8 @@ pub fn witness(
         .ok_or_else(|| "the history does not violate the property".to_owned())
 }
 
-/// Makes the last step, an idle tick, the step at `position`, which stands for the whole `delay`.
+/// A `delay` event stands for several ticks in which nothing happens, and is replayed one tick at a time. This merges the tick that
+/// was just executed into the single step at `position`, which stands for the whole delay. Fails if anything happened in the tick.
 fn fold_tick(steps: &mut Vec<Step>, position: usize, delay: &Event) -> Result<(), String> {
     let mut tick = steps.pop().expect("the tick has been executed");
     if tick.seen != [Observation::Ticked] || !tick.signals.is_empty() {

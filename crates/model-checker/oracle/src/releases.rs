@@ -2,6 +2,10 @@
 //!
 //! The release can be *late*: meant for an earlier lease. Or one thread can release what another relies on. Threads of one
 //! client that compete for the lock are *rivals*.
+//!
+//! A *position* is an index into the records of the execution. A *promise* is a grant or a renewal of a lease by one server. A
+//! *link* is the connection from one sender to one server. A thread is *at work* while it is in the critical section, and it says
+//! `under` to rely on a lock that another thread of its client has acquired.
 
 use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
 use fencepost_semantics::interpreter::Observation;
@@ -23,7 +27,8 @@ pub(super) struct Release<'a> {
 }
 
 impl Release<'_> {
-    /// The violation, if the lease still runs, and it is a rival's or another thread is at work under it.
+    /// Returns a violation if the released lease has not expired, and either belongs to a rival or has another thread at work under
+    /// it.
     pub(super) fn harm_to_own_client(&self) -> Option<Witness> {
         let (history, lock, client, at) = (self.history, self.lock, self.client, self.at);
         let mut lease = self.leases.lease(lock, self.server, client, at)?;
@@ -126,7 +131,7 @@ impl Release<'_> {
             .map(|it| it.from)
     }
 
-    /// The promises that were no renewals.
+    /// The positions of the promises that began a lease, as opposed to renewing it.
     fn lease_starts(&self) -> impl DoubleEndedIterator<Item = Position> {
         self.promises().filter(|it| !self.is_leased(*it))
     }

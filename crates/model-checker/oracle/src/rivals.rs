@@ -1,4 +1,9 @@
-//! The threads of one client that compete for a lock: which of them act as holder, and whose a promise is.
+//! Follows the threads of one client that compete with each other for a lock, which are called *rivals*. It decides which of these
+//! threads act as holder, and which thread a request to the lock service comes from.
+//!
+//! A thread *acts as holder* from its `hold` to its `drop`, and is *at work* while it is in the critical section. A thread that
+//! says `under` *shares* its client's lock, and so is not a separate holder. A *position* is an index into the records of the
+//! execution, and a *claim* says who holds a lock and since which step.
 
 use fencepost_document::collections::OrderBy;
 use fencepost_language::program::{ClientId, LockId, Machine, ThreadId};
@@ -9,15 +14,15 @@ use fencepost_semantics::property::belief_change;
 use super::history::{History, Position, What};
 use super::witness::{Claim, Conflict, Witness};
 
-/// Who asks for a lock: a client, and its thread if that has rivals.
+/// The party that asks for a lock: a client, together with its thread if that thread has rivals.
 pub(super) type Party = (ClientId, Option<ThreadId>);
 
-/// How a thread with rivals stands to a lock.
+/// The relation of a thread with rivals to a lock.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Role {
-    /// Where it began to act as holder.
+    /// The position at which the thread began to act as holder, if it acts as holder now.
     pub(super) since: Option<Position>,
-    /// Whether it said `under` before that.
+    /// Whether the thread said `under` before it began to act as holder.
     pub(super) shares: bool,
 }
 
@@ -91,7 +96,8 @@ impl History<'_> {
             .or_else(|| self.work_by(|_| true, client, lock, at))
     }
 
-    /// The claims of a client's separate threads, or else its own.
+    /// Returns a claim for each rival thread that is a separate holder. If there is no such thread, returns the claim of the client
+    /// itself, if it has one.
     fn holders(&self, client: ClientId, lock: LockId, at: Position) -> Vec<Claim> {
         let Some(belief) = self.acting(client, lock, at) else {
             return Vec::new();
@@ -112,7 +118,7 @@ impl History<'_> {
         }
     }
 
-    /// There are too many holders if threads at work count, and each rival counts as one.
+    /// Finds a violation of `belief-overlap` in which threads at work count as holders, and each rival counts as a separate holder.
     pub(super) fn threads_overlap(&self) -> Option<Witness> {
         let sharing = &self.program.sharing;
         let mut begun = self.records.iter().enumerate().flat_map(|(at, record)| {

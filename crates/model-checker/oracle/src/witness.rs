@@ -1,4 +1,9 @@
-//! Witnesses: the events of a history that make a predicate true. A step is an index into the execution.
+//! The *witness* of a violation: the events of a recorded execution that show why a property is violated. Reports explain a
+//! counterexample from its witness. A step is identified by its index in the execution.
+//!
+//! A *lease* is one server's promise of a lock to a client, and a *grant* is a period in which the client has leases from a quorum.
+//! A *belief* is the client's own view that it holds the lock. *Rivals* are threads of one client that compete for a lock. A *loop*
+//! is the part of a counterexample that repeats for ever.
 
 use fencepost_language::program::{ClientId, DataId, LockId, Pc, ServerId, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::signal::Agent;
@@ -8,9 +13,10 @@ use fencepost_semantics::interpreter::signal::Agent;
 pub struct Claim {
     /// The client.
     pub client: ClientId,
-    /// The thread whose own it is, if it competes with others of its client.
+    /// The thread that the claim belongs to, if that thread competes with other threads of its client.
     pub rival: Option<ThreadId>,
-    /// The thread or handler whose work it is. In an overlap, there is one only if other code or a timer has ended the hold.
+    /// The thread or handler whose critical section the claim stands for. In an overlap, this is set only if other code or a timer
+    /// has ended the `hold`.
     pub at_work: Option<Agent>,
     /// The lock.
     pub lock: LockId,
@@ -68,8 +74,8 @@ pub struct Contention {
     pub waiters: Vec<ClientId>,
     /// The grants that are live throughout the loop.
     pub holders: Vec<Claim>,
-    /// The threads of the holders that would be healthy with a mark, each with the instruction at which it stays or
-    /// the last one of the loop that it repeats.
+    /// The threads of the holders that would be allowed to keep the lock if their code had the annotation `indefinitely`. Each
+    /// thread comes with the instruction at which it stays, or with the last instruction of the loop that it repeats.
     pub unmarked: Vec<(ThreadId, Pc)>,
 }
 
@@ -127,7 +133,8 @@ pub enum Witness {
     UserProperty,
     /// The lock is granted again and again, but never to one waiter.
     Starvation(Starvation),
-    /// A client keeps a grant for ever, and is no healthy holder. There need not be any waiters.
+    /// A client keeps a grant for ever, and is not a healthy holder. This is a violation even if no other client waits for the
+    /// lock.
     LeakedLock(Contention),
     /// Clients without a quorum keep so many servers for ever that no quorum is free. Each holder is one of their leases.
     LeakedMinorities(Contention),

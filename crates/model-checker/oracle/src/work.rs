@@ -1,4 +1,11 @@
-//! The intervals in which threads are at work, and what they overlap.
+//! Computes the intervals of a recorded execution in which each thread is *at work*, which means that it is in a lock's critical
+//! section.
+//!
+//! A thread begins work with its own `hold`, joins its client's work with `under`, or inherits the work of the thread that starts
+//! it. `drop` ends the work. An *agent* is a thread, or all handlers of a client. A *worker* is an agent together with a lock and
+//! the client that holds the lock for it. An *inner section* runs from a `want` to its `drop` inside other, *outer* work, which
+//! continues afterwards. *Rivals* are threads of one client that compete for the lock. A *position* is an index into the
+//! execution's records.
 
 use fencepost_language::analysis::work::{Worker, begins_by_asking, inherits_hold, workers};
 use fencepost_language::program::work::Change;
@@ -27,6 +34,7 @@ impl History<'_> {
         all
     }
 
+    /// Updates the intervals of one worker for the record at position `at`.
     fn follow_work(&self, all: &mut Vec<Interval>, worker: Worker, at: Position) {
         let (agent, lock, holder) = (Agent::of_worker(&worker), worker.lock, worker.holder);
         let open = |agent| {
@@ -35,6 +43,8 @@ impl History<'_> {
         };
         let index = open(agent);
         let current = index.map(|it| all[it]);
+        // A thread that is started during the separate `hold` of a rival works for that rival, and so do the threads that it
+        // starts.
         let job_of = match self.records[at].what {
             What::Signal(&Signal::Starts(Agent::Thread(starter), _))
                 if agent.rival(self.program, lock).is_none() =>
@@ -59,6 +69,7 @@ impl History<'_> {
             })
         };
         let is_held = || self.believes(holder, lock, at);
+        // `next` is the worker's interval after this record, or `None` if the worker is then not at work.
         let next = match self.records[at].what {
             What::Signal(&Signal::Work(a, l, change)) if (a, l) == (agent, lock) => match change {
                 Change::Holds(runs) => new(Some(runs)),
@@ -100,6 +111,7 @@ impl History<'_> {
             own.any(|it| it.holds.is_none() && it.from <= at && it.until.is_none_or(|end| at < end))
         };
         let mut earlier = self.signals().rev().filter(|it| it.0 < before);
+        // Find the latest record that decides the question: its position, and whether the thread had outer work after it.
         let decided = earlier.find_map(|(at, signal)| match *signal {
             Signal::Work(a, l, Change::Ends) if (a, l) == (agent, lock) => Some((at, false)),
             Signal::Work(a, l, Change::Joins { is_outer: true })

@@ -1,4 +1,9 @@
-//! `work-done`, evaluated on a loop.
+//! Checks the property `work-done` on the *loop* of a counterexample, which is a sequence of steps that repeats for ever. The
+//! property is violated if clients keep trying to write, but no write is ever accepted again.
+//!
+//! A client *acts as holder* while it believes that it holds the lock, and has a *quorum* while enough servers have leased the lock
+//! to it. A *party* is a client, or one of its threads if its threads compete for the lock. An operation is identified by its
+//! service and its index in that service.
 
 use fencepost_language::failed_calls::{
     FailedWrite, counts_refused_reads, value_groups, writing_operations,
@@ -15,7 +20,8 @@ use crate::rivals::Party;
 use crate::witness::Witness;
 
 impl Cycle<'_> {
-    /// A writer keeps asking and is not excused, and no write is accepted to the data that the lock guards.
+    /// Finds a lock whose data gets no accepted write in the loop, although a client that can write keeps asking for the lock and
+    /// is not excused, or although the calls for that data keep failing.
     pub(crate) fn no_work_done(&self) -> Option<Witness> {
         let program = self.history.program;
         let is_idle = |values: &Vec<DataId>| {
@@ -45,13 +51,15 @@ impl Cycle<'_> {
         })
     }
 
+    /// Whether a write of `data` counts as work under the lock. If the lock does not guard any data, all data counts.
     fn is_work(&self, lock: LockId, data: DataId) -> bool {
         let all = &self.history.program.data;
         let guards = |data: &DataField| self.family(lock).any(|it| data.guard == Some(it));
         guards(&all[data]) || !all.iter().any(guards)
     }
 
-    /// Some client's writes of these values fail, a holder waits for one, or a holder's reads are refused.
+    /// Finds the reason why these values are not written: a client's writes fail, a holder waits for a write, or a holder's reads
+    /// are rejected.
     fn failing_work(&self, lock: LockId, values: &[DataId]) -> Option<Witness> {
         let (history, program) = (self.history, self.history.program);
         let leader = |client| {
@@ -109,7 +117,7 @@ impl Cycle<'_> {
         self.history.believes(client, lock, at) && self.grants.leases.holds(lock, client, at)
     }
 
-    /// The thread's client, if that acts as holder with a quorum.
+    /// Returns the thread's client, if that client acts as holder and has a quorum.
     fn holder(&self, lock: LockId, thread: ThreadId, at: usize) -> Option<ClientId> {
         Some(self.history.program.client_of(thread))
             .filter(|client| self.is_holder(*client, lock, at))
