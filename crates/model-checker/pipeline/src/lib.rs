@@ -2,6 +2,10 @@
 //! call it.
 //!
 //! Nothing here or below needs a terminal, a server or the harness.
+//!
+//! A *plan* describes the searches for one configuration of a model. A *verdict* is the result for one property. *Advice* is
+//! everything that cannot change the exit code, such as a suggested fix. The `Session` has the search engine and the limits. In a
+//! *cluster*, several processes share a search, and only process 0 shows results; the others are *workers*.
 
 mod adviser;
 mod reports;
@@ -27,7 +31,7 @@ pub use reports::Reports;
 pub enum Error<E> {
     /// The options do not fit the model with this origin.
     Plan((String, RequestError)),
-    /// A search has failed. A model error is no such failure, but the result of its check.
+    /// A search has failed. An error in the model's own code is not reported here, but as the result of its check.
     Search(SearchError),
     /// An error that the caller's `start` or `show` has returned.
     Caller(E),
@@ -102,7 +106,8 @@ pub fn check<E>(
         is_only_model: models.len() == 1 && jobs.is_empty(),
         compared: plans.compared.take(),
     };
-    // Tried faults wait for all verdicts, so that they take nothing of the limits that a verdict needs.
+    // With `--try-faults`, all models are decided in one batch first, so that trying faults does not use up the limits that a
+    // verdict needs.
     let batch_size = if adviser.options.try_faults {
         models.len()
     } else {
@@ -200,7 +205,7 @@ fn agree(
         return Ok((options.clone(), own));
     }
     let shared = session.options_of_process_0(options, &own.all)?;
-    // A process that cannot follow them has another model, which all report as a mismatch.
+    // If this process cannot plan with the options of process 0, it has a different model. All processes then report a mismatch.
     let same = shared.as_ref().and_then(|options| options.plan(files).ok());
     let plans = same.unwrap_or(own);
     session.require_same(&plans.all)?;

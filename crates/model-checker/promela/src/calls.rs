@@ -1,4 +1,5 @@
-//! Call-graph analysis of the IR: which procedures make choices, and which are worth inlining.
+//! Analyses which procedures of the compiled model (the IR) call each other. The export to Promela, the language of the model
+//! checker SPIN, needs to know which procedures make nondeterministic choices, and which are small enough to inline.
 //!
 //! Invariant: a recursive procedure is never inlined.
 
@@ -15,7 +16,9 @@ struct Summary {
 }
 
 pub(crate) struct CallGraph {
+    /// The summary of each procedure, or `None` if no call of the procedure has been found.
     summaries: Vec<Option<Summary>>,
+    /// For each procedure, the number of statements that call it.
     call_sites: Vec<usize>,
 }
 
@@ -64,7 +67,7 @@ impl CallGraph {
         if let Some(known) = &self.summaries[procedure] {
             return known.clone();
         }
-        // A recursive call finds this worst case.
+        // Store the worst case first, so that a recursive call finds it and the analysis terminates.
         self.summaries[procedure] = Some(Summary {
             size: usize::MAX,
             chooses: true,

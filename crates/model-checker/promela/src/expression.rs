@@ -1,4 +1,8 @@
-//! Prints the IR's expressions, and allocates the temporaries that they refer to.
+//! Prints the expressions of the compiled model (the IR) as Promela, and allocates the temporary variables that they refer to.
+//!
+//! SPIN's *state vector* has the variables that it stores for each state. A *slot* is one variable of the IR. The *source state* is
+//! the state before a transition. A *monitor* checks a property, and has variables of its own. A *class* is a group of counters
+//! that are stored as *ranks*, which only give their order, and a class can be split into *keys* that are ranked separately.
 //!
 //! Invariant: a temporary that can be live across a choice is in the state vector, so that SPIN restores it when it
 //! backtracks. All others are `hidden`.
@@ -39,6 +43,7 @@ impl Frame {
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Temp {
     Scratch(usize),
+    /// The value that this expression had in the source state.
     Old(String),
     /// The highest counter of a class and key that the monitors hold in the source state.
     Highest(ClassId, u16),
@@ -56,7 +61,7 @@ pub(crate) struct Expressions<'a> {
     /// The identifiers of the model's slots.
     slots: &'a BTreeMap<u16, String>,
     pub(crate) temps: BTreeMap<Temp, usize>,
-    /// Runs in the source state of every transition.
+    /// The code that runs in the source state of every transition.
     pub(crate) prologue: Block,
 }
 
@@ -138,7 +143,7 @@ impl<'a> Expressions<'a> {
     pub(crate) fn print(&mut self, expr: &Expr, frame: Frame) -> String {
         let mut print = |expr: &Expr| self.print(expr, frame);
         match expr {
-            // The magnitude of this one is not a valid literal.
+            // The magnitude of the lowest integer is not a valid literal.
             Expr::Const(i32::MIN) => format!("({} - 1)", i32::MIN + 1),
             Expr::Const(value @ ..0) => format!("({value})"),
             Expr::Const(value) => value.to_string(),

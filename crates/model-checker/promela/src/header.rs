@@ -1,6 +1,9 @@
 //! The comment at the top of an exported file: how to run it, and what SPIN's result means.
 //!
 //! Invariant: it states every limit of a proof that does not fail an assertion.
+//!
+//! SPIN is another model checker, and Promela is its language. The invariant means that if something can keep a run without errors
+//! from being a proof, then it either fails an assertion or is mentioned in this comment.
 
 use fencepost_language::program::Program;
 use fencepost_language::program::properties::PropertyKind;

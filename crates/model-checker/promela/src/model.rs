@@ -5,6 +5,10 @@
 //!
 //! Invariant: every temporary in the state vector is 0 between transitions, so SPIN stores exactly the checker's
 //! states. Promela cannot abort a transition; a discarded one leads to the initial state, which adds no state.
+//!
+//! A *command* is one possible transition of the compiled model, with a guard and a body. The *tick* advances time, and is only
+//! enabled while nothing urgent is. To *normalise* is to renumber counters and ids without gaps. SPIN's *state vector* has the
+//! variables that it stores for each state, and `hidden` variables are not in it.
 
 use std::collections::BTreeMap;
 
@@ -23,6 +27,7 @@ pub(crate) struct Model {
     pub(crate) text: String,
     /// An upper bound on the size of SPIN's state vector, in bytes.
     pub(crate) vector_size: usize,
+    /// Whether the model can discard a transition.
     pub(crate) discards: bool,
 }
 
@@ -127,7 +132,7 @@ fn declare_slots(system: &System, variables: &mut Variables) -> BTreeMap<u16, St
     (0..)
         .zip(system.slots.iter().zip(&system.initial))
         .filter(|(at, _)| !system.monitor_slots.contains(at) && Some(*at) != violated)
-        // At least a byte: a slot's maximum holds only between transitions.
+        // Each variable gets at least a byte, because a slot's maximum only holds between transitions.
         .map(|(at, (slot, initial))| {
             (
                 at,

@@ -2,6 +2,10 @@
 //!
 //! A counting sort marks the values in use in the table `rank_`, numbers the marks, and maps each variable through
 //! the table. Order and equality are preserved. A weak variable marks nothing, and becomes 0 if its value is unused.
+//!
+//! Counters and ids can grow without limit, but only their order and equality matter. Replacing 3, 7 and 7 by their *ranks* 1, 2
+//! and 2 keeps the number of states finite. A *weak* variable only remembers a value for as long as another variable has that value
+//! too. Ids come from *pools*, which are separate ranges of numbers.
 
 use std::collections::BTreeMap;
 
@@ -60,6 +64,7 @@ pub(crate) fn classify(variable: &Variable) -> Option<(Class, Member<'_>)> {
 
 /// Normalises all counters and ids. Also returns the length that `rank_` needs.
 pub(crate) fn counters_and_ids(variables: &Variables, system: &System) -> (Block, u32) {
+    // For each class, collect its variables and an exclusive upper bound on their values.
     let mut classes = BTreeMap::<Class, (Vec<Member<'_>>, u32)>::new();
     for variable in &variables.all {
         if let Some((class, member)) = classify(variable) {

@@ -19,6 +19,7 @@ pub(crate) enum Stmt {
     While(String, Block),
     Label(usize),
     Goto(usize),
+    /// A `d_step`, which SPIN executes deterministically as a single transition.
     DStep(Block),
 }
 
@@ -140,6 +141,8 @@ pub(crate) fn sum(operands: impl IntoIterator<Item = String>) -> String {
     join(operands, " + ", "0", None)
 }
 
+/// Joins operands with an operator. Operands that equal `identity` are left out, and an operand that equals `absorbing` is the
+/// result.
 fn join(
     operands: impl IntoIterator<Item = String>,
     operator: &str,

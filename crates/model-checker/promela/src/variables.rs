@@ -1,4 +1,7 @@
 //! The state variables of an exported model: their types and declarations.
+//!
+//! A *slot* is one variable of the compiled model. Counters are stored as *ranks*, which only give their order within a *class* of
+//! counters. A rank can grow during a transition, and is *normalised*, or renumbered without gaps, at the end of the transition.
 
 use std::collections::BTreeMap;
 
@@ -26,7 +29,7 @@ pub(crate) struct Variables {
 }
 
 impl Variables {
-    /// No variables yet. The slots determine how large ranks can get.
+    /// Creates an empty set of variables. The slots determine how large ranks can get.
     pub(crate) fn new(slots: &[Slot]) -> Variables {
         let mut rank_bounds = BTreeMap::new();
         for slot in slots {

@@ -1,4 +1,9 @@
-//! Tracks which threads and handlers have an open attempt for one lock.
+//! Generates the Promela code that tracks which threads and handlers are trying to acquire one lock. An *attempt* is open from a
+//! `want` until the client gets the lock or gives up. *Rivals* are threads of one client that compete for the lock.
+//!
+//! If a client can miss a grant, an open attempt decides whether its thread takes the grant. The attempts of other clients matter
+//! only to liveness, which the export does not check. If a liveness property is requested, these attempts are still tracked, so
+//! that SPIN counts the same number of states as the checker.
 //!
 //! An open attempt decides whether its thread takes a grant. The others matter only to liveness, which is not checked.
 //! If it is asked they are still kept, so that state counts match the checker's.
@@ -55,7 +60,7 @@ impl Attempts {
         clear(Agent::all_of(cx.program, client).filter_map(|it| self.wants.get(&it)))
     }
 
-    /// Ends the attempts of a client. That of a thread with rivals ends only on a condition.
+    /// Ends the attempts of a client. The attempt of a thread with rivals only ends if `condition` holds for that thread.
     pub(super) fn fulfil(
         &self,
         cx: &Context<'_>,

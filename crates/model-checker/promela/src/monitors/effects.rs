@@ -1,4 +1,6 @@
-//! Checks `duplicate-effect` for one effect, by recording the jobs for which it has happened.
+//! Generates the Promela code that checks `duplicate-effect` for one effect, by recording the jobs for which the effect has
+//! happened. An *effect* is an action that cannot be undone, such as sending a mail, and its *job* is the value that says what it
+//! was done for.
 //!
 //! A job from a finite type has a flag. Ids and unbounded counters are kept in weak lists, which drop a job once the
 //! model no longer refers to it. Invariant: between transitions, the lists are in descending order.
@@ -12,12 +14,16 @@ use super::shared::Context;
 use crate::syntax::{Block, Stmt, any, if_else, set, set_max, unknown, when};
 use crate::variables::Variables;
 
+/// The number of jobs that one list can hold. If there are more, the exported model reports `unknown` and fails an assertion.
 const LIST_LENGTH: usize = 8;
 
 #[derive(Default)]
 pub(super) struct Effects {
+    /// The flag that records that the effect has happened without a job.
     without_job: Option<String>,
+    /// For each job of a finite type: its type, its value and the name of its flag.
     flags: Vec<(Sort, i32, String)>,
+    /// For each unbounded type: the type and the names of the variables that form its list. 0 marks an empty entry.
     lists: Vec<(Sort, Vec<String>)>,
     /// The highest counter among the jobs. It stays live, so that a reset counter cannot reuse its rank.
     highest: Option<String>,

@@ -1,4 +1,6 @@
-//! Tracks the leases that the servers of one lock have promised; checks `foreign-release`.
+//! Generates the Promela code that tracks the leases that the servers of one lock have promised, and checks `foreign-release`. A
+//! `String` here is a Promela expression or variable. A message in flight occupies a *slot*, which has a `ThreadId`, on the *link*
+//! from its sender to a server.
 //!
 //! Invariant: a lease lasts until it expires in true time, its owner releases it or the service revokes it. A crash
 //! or a fast clock at the server does not end it, and neither does a delayed release of an earlier lease.
@@ -16,7 +18,8 @@ use crate::syntax::{
 };
 use crate::variables::Variables;
 
-// The lease that a release in flight refers to; 0 if the message is not a release.
+// These values say which lease a release in flight is meant for: a lease that has been requested but has not begun, the current
+// lease, or an earlier lease. The value is 0 if the message is not a release.
 const NEXT: u32 = 1;
 const CURRENT: u32 = 2;
 const EARLIER: u32 = 3;
@@ -25,7 +28,7 @@ const EARLIER: u32 = 3;
 pub(super) struct Leases {
     lock: LockId,
     quorum: u8,
-    /// Whether servers copy each other's leases. A release at one then counts at all.
+    /// Whether servers copy each other's leases. A release at one server then counts at all servers.
     is_replicated: bool,
     /// The remaining ticks of each lease.
     remaining: BTreeMap<(ClientId, ServerId), String>,
@@ -36,6 +39,7 @@ pub(super) struct Leases {
 
 /// A message slot whose release can arrive after its client has acquired the lock again.
 struct Release {
+    /// The variable that holds `NEXT`, `CURRENT`, `EARLIER` or 0.
     refers_to: String,
     client: ClientId,
     /// `None` if another service forwards the message.
@@ -87,7 +91,7 @@ impl Leases {
         leases
     }
 
-    /// A client's lease at one server, or at all.
+    /// The variable of a client's lease at one server, or with `None` the variables for all servers.
     fn at(&self, server: Option<ServerId>, client: ClientId) -> impl Iterator<Item = &String> {
         let (first, last) = server.map_or((0, ServerId::MAX), |it| (it, it));
         self.remaining
@@ -95,7 +99,7 @@ impl Leases {
             .map(|it| it.1)
     }
 
-    /// Where a release at `server` counts.
+    /// The server at which a release at `server` counts. `None` means all servers.
     pub(super) fn scope(&self, server: Option<ServerId>) -> Option<ServerId> {
         server.filter(|_| !self.is_replicated)
     }
@@ -131,6 +135,9 @@ impl Leases {
         let affected = self.releases.iter().filter(|(_, it)| {
             it.client == client && self.scope(it.server).is_none_or(|it| it == server)
         });
+        // When a new lease begins, a release that was sent before its request on the same link is meant for an earlier lease, and a
+        // release that was sent after the request is meant for the new lease. On another link, the lease that was current becomes
+        // an earlier lease.
         let updates = affected.map(
             |(
                 message,

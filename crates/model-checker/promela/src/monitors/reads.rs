@@ -1,6 +1,7 @@
-//! Checks `lost-update`, `stale-read` and `stale-decision`, and tracks rival threads and the threads at work.
+//! Generates the Promela code that checks `lost-update`, `stale-read` and `stale-decision`. It also tracks *rivals*, which are
+//! threads of one client that compete for a lock, and the threads that are *at work*, which means in a critical section.
 //!
-//! The checker's monitor for them is a sequence of assignments, and this prints it.
+//! The checker's own monitors for these properties are sequences of assignments, and this file prints the assignments as Promela.
 
 use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
@@ -17,10 +18,11 @@ pub(super) struct Reads {
     decisions: Decisions,
     rivals: Rivals,
     pub(super) workers: Workers,
-    /// The variable for each slot.
+    /// The name of the Promela variable for each numbered value (slot) of the monitors.
     names: Vec<String>,
 }
 
+/// The text of a Promela expression.
 #[derive(Clone)]
 struct Expression(String);
 
@@ -53,6 +55,8 @@ impl Term for Expression {
     }
 }
 
+/// Stands in for the state of the checker's monitors. It collects their assignments as Promela statements instead of executing
+/// them.
 struct Printer<'a> {
     names: &'a [String],
     block: Block,

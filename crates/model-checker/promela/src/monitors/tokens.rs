@@ -2,6 +2,9 @@
 //!
 //! The token of a grant is the first one that its client shows. Until then the monitor keeps the open interval in
 //! which it must lie. Tokens are stored plus one, so that 0 is none.
+//!
+//! A *grant* is a period in which a client has the lock from a quorum of servers, and the client *shows* its token with `hold …
+//! with`. The strings here are names of Promela variables, and `n_` is a scratch variable.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +21,8 @@ use crate::variables::Variables;
 #[derive(Default)]
 pub(super) struct Tokens {
     highest: String,
-    /// Whether the client has yet to show its token, the highest earlier token, and the lowest later one.
+    /// For each client, three variables: whether the client has yet to show its token, the highest token of an earlier grant, and
+    /// the lowest token of a later grant.
     intervals: BTreeMap<ClientId, [String; 3]>,
 }
 
@@ -70,6 +74,8 @@ impl Tokens {
         clear(self.intervals.get(&client).into_iter().flatten())
     }
 
+    /// Checks a token that the client shows against its interval, and narrows the intervals of the clients that have yet to show a
+    /// token.
     pub(super) fn show(
         &self,
         cx: &Context<'_>,

@@ -1,4 +1,5 @@
-//! What the report on a model's variants begins with: what breaks the lock, and what repairs it.
+//! Builds the opening of the report on a model's variants, which says what breaks the lock and what repairs it. A *variant* is a
+//! named set of settings in a model file. A *trigger* is the set of faults that leads to a violation, such as "with 1 pause".
 //!
 //! All of it follows from the verdicts of this run. A variant's `kind` only decides which variant is named first.
 
@@ -15,7 +16,7 @@ use crate::tables::variant_table::name;
 /// The opening of the report on a model's variants. Its texts are not escaped.
 pub struct Answer {
     pub tone: Tone,
-    /// "LOST UPDATES with 1 pause (variant as-documented)".
+    /// The first line, such as "LOST UPDATES with 1 pause (variant as-documented)".
     pub headline: String,
     /// A sentence about the other faults that break the lock.
     pub(crate) other_triggers: Option<String>,
@@ -26,13 +27,15 @@ pub struct Answer {
 }
 
 impl Answer {
-    /// `variants` are of one model, and not empty. The headline has the worst of the system as it ships, or else the first variant,
-    /// and then any variant that is worse.
+    /// Builds the opening. `variants` must belong to one model, and must not be empty. If the variants with the worst result
+    /// include the system as it ships, the headline names that variant. Otherwise it names the first variant, and then a worse
+    /// variant if there is one.
     pub fn of(variants: &[&CheckResult]) -> Answer {
         Answer::new(variants, true)
     }
 
-    /// With several models, only an HTML report has asked for fixes, and that must change no other report.
+    /// Builds the opening, and leaves out the fix unless `with_fix` is set. With several models, only an HTML report asks for
+    /// fixes, and asking for that report must not change any other report.
     pub(crate) fn new(variants: &[&CheckResult], with_fix: bool) -> Answer {
         let mut variants = variants.to_vec();
         variants.sort_by_key(|it| it.plan.variant_kind().unwrap_or(VariantKind::Configurable));
@@ -82,7 +85,7 @@ pub(crate) fn begins_with_fix(variants: &[&CheckResult]) -> bool {
     variants.iter().all(is_expected) && variants.iter().any(has_fix)
 }
 
-/// Marks a variant that no current release can run.
+/// The name of a variant, followed by its kind if no current release of the real system can run the variant.
 fn qualified_name(variant: &CheckResult) -> String {
     match variant.plan.variant_kind().filter(|it| !it.is_available()) {
         Some(kind) => format!("{}, {}", name(variant), kind.word()),
@@ -105,7 +108,8 @@ fn other_triggers(broken: &[&CheckResult]) -> Option<String> {
     (!others.is_empty()).then(|| format!("Other variants break {}.", joined(others, "and")))
 }
 
-/// The fix of the first variant. If it has none, that of the next one that has.
+/// Describes the fix of the first variant. If the first variant does not have a fix, describes the fix of the next variant that has
+/// one.
 fn repair(broken: &[&CheckResult]) -> Vec<String> {
     let first = broken[0];
     let missing = fix::is_missing(first).then(|| {

@@ -1,4 +1,8 @@
 //! The first words of the closing block: whether the lock works, and whether the data is safe.
+//!
+//! The *closing block* is the summary at the end of a report. A *row* is the result for one property. A *harm* is a property about
+//! the data, such as `lost-update`. A *tolerated* violation is reported but does not fail the check. A proof is *vacuous* if the
+//! situation that it is about never occurs, and holds *within the bounds* if the model limits its faults.
 
 use fencepost_check::{CheckResult, Conclusion, DataClaim, PropertyResult, is_harm};
 use fencepost_document::wording::joined;
@@ -38,7 +42,8 @@ impl Clause {
     }
 }
 
-/// "the lock works, but the data is not safe: lost updates can happen". `None` if the check is about neither.
+/// Returns a sentence such as "the lock works, but the data is not safe: lost updates can happen", or `None` if the check is about
+/// neither the lock nor the data.
 pub(crate) fn lock_and_data(check: &CheckResult) -> Option<String> {
     let (lock, data) = (lock(check), data(check));
     let (Some(lock), Some(data)) = (&lock, &data) else {
@@ -68,7 +73,8 @@ pub(crate) fn is_of_lock(row: &PropertyResult) -> bool {
     }
 }
 
-/// No lease stops a paused holder. So an overlap after a fault is no defect of the lock, if the data is checked.
+/// Whether the row is a `belief-overlap` that does not count against the lock. A lease cannot stop a paused holder from believing
+/// that it still holds the lock. An overlap after a fault is therefore not a defect of the lock, provided that the data is checked.
 fn is_fenced_overlap(check: &CheckResult, row: &PropertyResult) -> bool {
     row.id == Property::BeliefOverlap.into()
         && row.status.conclusion() == Conclusion::Holds
