@@ -1,4 +1,8 @@
 //! [`CheckResult`]: what a report shows about one configuration, and the [`Kind`] of check that it is.
+//!
+//! *Advice* is what a report adds after the exit code is decided, such as a suggested fix. A check with `--storage` also has a
+//! *table*, whose rows say what each single fault does to the data. A *variant* is a named set of settings in a model file, with the
+//! verdicts that are expected for those settings.
 
 use std::ops::Deref;
 
@@ -16,7 +20,7 @@ pub struct CheckResult {
     pub advice: Advice,
 }
 
-/// What a check of a model is a check of. Each kind has its own report.
+/// The kind of a check of a model. Each kind has its own report.
 #[derive(Clone, Copy, Debug)]
 pub enum Kind<'a> {
     /// One of the variants of a model, whose verdicts are compared with its expectations.
@@ -92,6 +96,7 @@ impl<'a> StorageCheck<'a> {
         self.table.map_or(&[], |table| &table.rows)
     }
 
+    /// What the report may claim about the safety of the data.
     pub fn claim(self) -> StorageClaim<'a> {
         self.check.storage_claim(self.rows())
     }

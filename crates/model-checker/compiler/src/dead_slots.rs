@@ -8,6 +8,10 @@
 //! States that differ only in dead slots have the same transitions in the same order, so verdicts
 //! and paths do not change. A lasso could close earlier than in the interpreter, so a search for
 //! liveness keeps all slots.
+//!
+//! A state is a vector of small integers called *slots*. A *command* is a condition on the state (its *guard*) together with the code
+//! that can run when the guard holds. Each command has a *group*, which lists the slots that it reads and writes, and in `needs` the
+//! values that its guard requires. A *lasso* is a counterexample to liveness: a path that ends in a loop.
 
 use std::collections::BTreeSet;
 
@@ -16,13 +20,14 @@ use fencepost_semantics::property::CheckId;
 
 use crate::ir::{Analysis, Exit, Stmt, System, Var, ZERO, unite};
 
-/// A slot with more values is no control slot.
+/// A slot with more values than this is not used as a control slot.
 const MAX_LOCATIONS: u16 = 48;
 
+/// Sets `slot` to 0 whenever the slot `control` has a value at which `slot` is dead.
 struct Reset {
     slot: u16,
     control: u16,
-    /// For each value of the control slot.
+    /// For each value of the control slot, whether `slot` is dead.
     is_dead: Vec<bool>,
 }
 
@@ -113,8 +118,8 @@ fn needed(group: &Group, control: u16) -> Option<u16> {
 }
 
 impl Reset {
-    /// Makes the slot live before each command that may keep it until it is live. Returns whether
-    /// that is news.
+    /// Marks the slot as live before each command that may leave it unwritten and move the control slot to a value at which it is
+    /// live. Returns whether that has changed anything.
     fn propagate(&mut self, groups: &[Group], exits: &[Option<Exit>]) -> bool {
         let before = self.is_dead.clone();
         for (group, exit) in groups.iter().zip(exits) {

@@ -16,7 +16,7 @@ use super::Compiled;
 pub struct Described {
     /// The slots.
     pub slots: Vec<DescribedSlot>,
-    /// The groups, followed by the tick.
+    /// The groups, followed by one more group for the tick, which is the transition that advances time.
     pub groups: Vec<DescribedGroup>,
 }
 
@@ -129,6 +129,7 @@ impl Described {
     fn write_matrix(&self, text: &mut String) {
         let labels = self.labels();
         let label = width(labels.iter().map(String::as_str));
+        // The heading writes each slot's number vertically, with one line for each digit.
         for unit in [100, 10, 1] {
             if unit > 1 && self.slots.len() <= unit {
                 continue;
@@ -151,7 +152,7 @@ impl Described {
         text.push_str("\nr: reads the slot, w: writes it, +: both, ·: neither\n");
     }
 
-    /// The groups' labels. Equal ones, such as those of a `retry`, are numbered.
+    /// The groups' labels. Equal labels, such as the labels of a `retry`, are numbered.
     fn labels(&self) -> Vec<String> {
         let same = |label: &str, groups: &[DescribedGroup]| {
             groups.iter().filter(|group| group.label == label).count()

@@ -1,4 +1,7 @@
 //! Syntactic queries over a program, by plain traversal. Unreachable code counts too.
+//!
+//! A *line* is one instruction. A *handler* is client code that runs when a notification arrives. A *domain* is a finite set of
+//! values, such as all clients, that can index a table or be chosen from.
 
 use fencepost_language::analysis::types::contains;
 use fencepost_language::program::{

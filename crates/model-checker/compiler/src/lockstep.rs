@@ -2,6 +2,10 @@
 //!
 //! A depth-first search of both builds a bijection between their states. Paired states must have the same
 //! facts and the same transitions in the same order, with equal labels and violations.
+//!
+//! Here *lockstep* means that the two implementations take the same transitions side by side. The compiled state is a vector of
+//! integers called *slots*. A counter is normally stored as its *rank*, which is its position in the order of the counters of its
+//! class. A class has *lagged* if ranks were not exact for it.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
@@ -51,6 +55,7 @@ fn compare(
     let lowered = SlotSpace { rules: compiled };
     let interpreted = InterpretedSpace::new(Product::new(program, asked));
 
+    // `forward` maps each state of the interpreter (a `node`) to its compiled `state`, and `backward` is the inverse.
     let mut forward = HashMap::from([(interpreted.initial(), lowered.initial())]);
     let mut backward = HashMap::from([(lowered.initial(), interpreted.initial())]);
     let mut stack = vec![(interpreted.initial(), lowered.initial(), Vec::new())];

@@ -2,6 +2,9 @@
 //!
 //! The argument is that of state machine replication: deterministic servers that start equal and receive
 //! the same calls stay equal. So every fault that can hit a single server must be excluded in [`always_agree`].
+//!
+//! A service's *weight* is the number of original servers that each remaining server represents, so a weight of 1 leaves the service
+//! unchanged. An *under-approximation* has only some of the model's executions, so it can find a violation but cannot prove anything.
 
 use std::sync::Arc;
 
@@ -77,6 +80,7 @@ fn merged(program: &Program, weights: &[u8]) -> Program {
     merged
 }
 
+/// Whether the servers of a service are equal in every execution, so that merging them is exact.
 fn always_agree(program: &Program, id: ServiceId, service: &Service) -> bool {
     let mut losses = program.adversary.losses.iter();
     can_agree(program, id, service)
@@ -130,7 +134,7 @@ fn can_agree(program: &Program, id: ServiceId, service: &Service) -> bool {
         })
 }
 
-/// Whether running an operation at each server in turn is the same as running it at all of them at once.
+/// Whether running an operation at each server in turn is the same as running it at all of them simultaneously.
 fn is_replicable(program: &Program, code: CodeId) -> bool {
     let varies = |it: &Expr| {
         matches!(

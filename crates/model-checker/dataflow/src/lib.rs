@@ -9,6 +9,9 @@
 //! tracking shows that all have done so, and that no message is under way.
 //!
 //! The worker has a thread of its own, so messages flow while the search computes.
+//!
+//! Timely dataflow is the library that exchanges messages between the processes. A *level* of a breadth-first search is the set of
+//! states at one depth.
 
 mod socket;
 #[cfg(test)]
@@ -41,7 +44,7 @@ pub struct Dataflow {
     worker: Thread,
     health: Arc<Health>,
     streams: Vec<TcpStream>,
-    /// Gets a message when timely has written all to a peer.
+    /// Gets a message when timely has written all of its data to a peer.
     flushed: Receiver<()>,
 }
 
@@ -66,7 +69,7 @@ impl Dataflow {
         let local = ProcessBuilder::new_typed_vector(1, hooks.refill.clone(), None);
         let (mut builders, threads) =
             initialize_networking_from_sockets(local, sockets, process, 1, hooks)?;
-        // Its destructor waits for every peer, and panics if one is lost.
+        // The destructor of `threads` waits for every peer, and panics if a peer is lost.
         std::mem::forget(threads);
         let ((commands, inbox), (outbox, events)) = (mpsc::channel(), mpsc::channel());
         let (builder, own) = (builders.remove(0), Arc::clone(&health));

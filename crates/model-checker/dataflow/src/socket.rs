@@ -1,4 +1,5 @@
-//! A connection whose failure timely never sees, because it would panic.
+//! A TCP connection to another process of a cluster, for the timely dataflow library. Timely panics if a connection fails, so this
+//! wrapper hides the failure from timely and records it in `Health` instead.
 
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpStream};
@@ -63,7 +64,7 @@ impl Read for Socket {
             }
         }
         self.note_disconnected();
-        // Unwinding ends timely's thread without a message, but poisons the worker's queue.
+        // Unwinding ends timely's thread without a message, but poisons the worker's queue. So wait until the worker has ended.
         self.health.worker_ended.wait();
         std::panic::resume_unwind(Box::new(()))
     }

@@ -1,4 +1,8 @@
 //! Builds the dataflow, and steps its timely worker.
+//!
+//! The *worker* is the thread in which the timely dataflow library sends and receives this process's messages. An *epoch* is one level
+//! of a search, or one broadcast. Timely's *frontier* has the earliest epoch for which messages can still arrive. Each state is
+//! *owned* by one process of the cluster.
 
 use std::sync::mpsc::{Receiver, Sender};
 use std::time::{Duration, Instant};
@@ -31,7 +35,7 @@ pub enum Payload {
     Finished,
 }
 
-/// As one block of memory. Processes with different byte orders refuse each other's models.
+/// Serializes the words as one block of memory. Processes with different byte orders reject each other's models.
 fn write_words<S: Serializer>(words: &[u64], serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_bytes(words.as_bytes())
 }
@@ -78,7 +82,7 @@ pub(crate) fn run(builder: TcpBuilder, commands: &Receiver<Command>, events: &Se
     let mut input = InputHandle::<u64, CapacityContainerBuilder<Vec<Record>>>::new();
     let events = events.clone();
     worker.dataflow(|scope| {
-        // A peer can be one epoch ahead.
+        // A peer can be one epoch ahead, so its records stay in `waiting` until their epoch begins.
         let (mut epoch, mut waiting) = (0, Vec::<Record>::new());
         let to_owner = Exchange::new(|record: &Record| record.to as u64);
         input
@@ -87,7 +91,7 @@ pub(crate) fn run(builder: TcpBuilder, commands: &Receiver<Command>, events: &Se
             .inspect(|_| {})
             .sink(to_owner, "Search", move |(records, frontier)| {
                 records.for_each(|_, records| waiting.append(records));
-                // Nobody listens after the search has ended.
+                // Errors of `send` are ignored, because nobody listens after the search has ended.
                 loop {
                     for record in waiting.extract_if(.., |record| record.epoch == epoch) {
                         let _ = events.send(Event::Message(record.from, record.payload));

@@ -1,6 +1,10 @@
 //! Procedures and queries in the form that the evaluator runs: a control-flow graph of single instructions.
 //!
 //! A position in it is one number, so the evaluator can return to a choice. Code is translated when it first runs.
+//!
+//! A *procedure* is a list of blocks of statements, and a *query* computes a value. A *term* is an expression that is prepared for
+//! evaluation, and a *test* is a prepared condition. There are three kinds of variables: *slots* make up the state, *scratch*
+//! variables last for one transition, and *locals* belong to one procedure.
 
 use std::ops::Range;
 use std::slice::from_ref;
@@ -19,7 +23,7 @@ const RETURN: Address = 0;
 
 #[derive(Debug)]
 pub struct Code {
-    /// Each with the address of its successor.
+    /// The instructions, each with the address of its successor.
     pub(super) instructions: Vec<(Instruction, Address)>,
     pub(super) entry: Address,
     pub(super) locals: usize,
@@ -37,8 +41,9 @@ pub(super) enum Instruction {
     SetSlot(u16, Term),
     SetScratch(usize, Term),
     SetLocal(usize, Term),
-    /// Assigns a local.
+    /// Chooses one of the alternatives, and assigns it to the local with this index.
     Choose(usize, Alternatives),
+    /// The fields are the index of the procedure, the arguments, and the locals that receive the results.
     Call(usize, Vec<Term>, Range<usize>),
     Return,
     Line(CodeId, Pc),
@@ -84,7 +89,8 @@ impl Code {
             locals,
             results: Term::all(results),
         };
-        // Translation goes backwards, so only a jump to an earlier block passes through one of these.
+        // Each block gets a placeholder `Jump`. Translation goes backwards, so only a goto to an earlier block passes through a
+        // placeholder.
         let mut entries: Vec<_> = blocks
             .iter()
             .map(|_| code.push(Instruction::Jump, RETURN))

@@ -2,13 +2,17 @@
 //!
 //! The lowest and highest bit stand for all integers beyond the tracked range. The lattice is finite, so
 //! fixpoints need no widening. Every operation over-approximates.
+//!
+//! The analysis tracks which values each variable can have. To *over-approximate* is to return a set that has every possible result,
+//! and perhaps more.
 
 use super::BinOp;
 
-/// The integers of the lowest and the highest bit.
+/// `LOW` is the integer of the lowest bit, and `HIGH` is the integer of the highest bit.
 const LOW: i32 = -4;
 const HIGH: i32 = LOW + 63;
 
+/// A set of integers. Bit `n` stands for the integer `LOW + n`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Values(pub(super) u64);
 
@@ -18,6 +22,7 @@ impl Values {
     pub(super) const FALSE: Values = Values::of(0);
     pub(super) const TRUE: Values = Values::of(1);
     pub(super) const BOOLEAN: Values = Values::range(0, 1);
+    /// The lowest and the highest bit, each of which stands for many integers.
     const UNTRACKED: u64 = 1 | 1 << 63;
 
     pub(super) const fn of(value: i32) -> Values {

@@ -167,6 +167,7 @@ impl Expr {
 
     pub fn select(&self, alternatives: impl IntoIterator<Item: Into<Expr>>) -> Expr {
         let mut alternatives: Vec<Expr> = alternatives.into_iter().map(Into::into).collect();
+        // An index beyond the end selects the last alternative, so equal alternatives at the end are redundant.
         while matches!(&alternatives[..], [.., a, b] if a == b) {
             alternatives.pop();
         }
@@ -186,6 +187,7 @@ pub fn any(conditions: impl IntoIterator<Item = Expr>) -> Expr {
     connective(&mut conditions.into_iter(), false)
 }
 
+/// Builds a conjunction if `is_all` is true, and otherwise a disjunction. Folds constants and flattens nested operands.
 fn connective(conditions: &mut dyn Iterator<Item = Expr>, is_all: bool) -> Expr {
     let mut operands = Vec::new();
     for condition in conditions {

@@ -1,4 +1,8 @@
 //! [`Design`]: the jobs to check, the number of workers that run them, and the faults that can happen.
+//!
+//! A *harm* is a property of jobs, such as `lost-update`. The *table* is the part of the report that has one row for each fault. A
+//! write is *blind* if the job has not read the row before. A *late request* is a request that arrives after its worker has given up
+//! on it.
 
 use std::collections::BTreeSet;
 
@@ -82,7 +86,7 @@ impl Fault {
 }
 
 impl Design {
-    /// Two, unless a deadlock or a stale decision can take more.
+    /// The default number of workers. It is two, unless a deadlock or a stale decision can need more workers.
     pub fn usual_workers(jobs: &[Job]) -> usize {
         let jobs = &as_executed(jobs);
         workers::for_deadlock(jobs)
@@ -112,7 +116,7 @@ impl Design {
         }
     }
 
-    /// Whether it has a read or a cache that no search can judge, and that the other design has not.
+    /// Whether this design has a read or a cache that no search can judge, and that the other design does not have.
     pub fn omits_more_than(&self, other: &Design) -> bool {
         let titles = |design: &Design| {
             let all = omissions::all(&design.jobs).into_iter();
@@ -124,7 +128,7 @@ impl Design {
     /// The faults of each row of the table, apart from the last, which has them all.
     pub fn rows(&self) -> Vec<Vec<Fault>> {
         let row = |fault: &Fault| {
-            // A slow consumer loses its lock and its message at once.
+            // A slow consumer loses its lock and its message at the same time.
             let is_implied =
                 |other: &Fault| *fault == Fault::LostLock && *other == Fault::Redelivery;
             let faults = self.faults.iter().copied();
@@ -138,7 +142,7 @@ impl Design {
             .collect()
     }
 
-    /// What the steps may hide from their author: "the writes of `log` build on no read".
+    /// A remark about blind writes, which the author may not have intended: "the writes of `log` build on no read".
     pub fn blind_writes(&self) -> Option<String> {
         let mut blind = IndexSet::new();
         for job in &self.jobs {
@@ -194,7 +198,8 @@ impl Design {
         self.jobs.iter().flat_map(Job::operations)
     }
 
-    /// A worker that makes only one attempt has at most one late request anyway.
+    /// The restriction of the search that the report must state, if there is any. A worker that makes only one attempt has at most one
+    /// late request anyway, so the restriction only matters for jobs that retry.
     pub fn bound(&self) -> Option<&'static str> {
         let is_reached = self.faults.contains(&Fault::LateRequest)
             && self.jobs.iter().any(|job| job.trigger.retries());

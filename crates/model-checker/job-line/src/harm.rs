@@ -1,4 +1,7 @@
 //! [`Harm`]: the properties of jobs, and when each applies.
+//!
+//! Each property is named after the anomaly that it excludes. A *unit of work* is one request, message or scheduled run. A write is
+//! *blind* if the job has not read the row before. An *effect* is a change of a row or a call. A *key* is the name of a lock.
 
 use std::ops::{BitAnd, BitOr, BitOrAssign, Sub};
 
@@ -116,7 +119,7 @@ impl Harm {
     }
 }
 
-/// A set of properties.
+/// A set of properties, with one bit for each `Harm`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Harms(u8);
 

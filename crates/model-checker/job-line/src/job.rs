@@ -1,4 +1,9 @@
 //! [`Job`]: a trigger and its steps. `Display` prints the line that `parse` reads.
+//!
+//! A job's *line* is its text, such as `on request: lock; read row; write row; unlock`. A *step* is the part between two semicolons,
+//! and has one operation or several operations in one transaction. The *trigger* says what starts the job. A *unit of work* is one
+//! request, message or scheduled run. An *attempt* is one try of a worker to run its job. A *key* is the name of a lock. The key of a
+//! plain `lock` is the empty string, and a *bare* `unlock` does not name its key.
 
 use std::fmt;
 
@@ -13,7 +18,7 @@ pub struct Job {
     pub steps: Vec<Step>,
 }
 
-/// One operation, or several of the database in one transaction.
+/// One operation, or several database operations in one transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Step {
     pub operations: Vec<Operation>,
@@ -71,7 +76,7 @@ impl Job {
         self.positions().take_while(move |other| *other < position)
     }
 
-    /// The read on which an operation at this position builds. Without one, a write of the row is blind.
+    /// The last read of the row before this position. If there is no such read, a write of the row is *blind*.
     pub(crate) fn last_read(&self, row: &String, position: Position) -> Option<Position> {
         let reads = |other: &Position| self.at(*other).read_rows().contains(row);
         self.before(position).filter(reads).last()
@@ -120,8 +125,8 @@ impl Job {
         written.filter(move |row| self.last_read(row, position).is_none())
     }
 
-    /// The rows in which the operation can replace newer data. In a transaction with an update there is none, because
-    /// `lost-update` judges its order.
+    /// The rows in which the operation can replace newer data. The list is empty in a transaction with a read-modify-write, because
+    /// `lost-update` judges the order of that transaction.
     pub(crate) fn overwritten_rows(&self, position: Position) -> &[String] {
         let mut transaction = self.positions().filter(|other| other.step == position.step);
         if transaction.any(|other| self.is_update(other)) {
@@ -153,7 +158,7 @@ impl Job {
             .collect()
     }
 
-    /// The key that a bare `unlock` would release at this step: that of a plain `lock`, or else the last one.
+    /// The key that a bare `unlock` would release at this step: the key of a plain `lock`, or else the key that was taken last.
     pub(crate) fn implied_key(&self, step: usize) -> &str {
         let held = self.held_keys(step);
         held.last()
@@ -162,7 +167,7 @@ impl Job {
             .unwrap_or_default()
     }
 
-    /// The keys in the database without which this step is refused.
+    /// The keys of the advisory locks in the database without which this step is rejected.
     pub(crate) fn guarding_keys(&self, step: usize) -> impl Iterator<Item = &str> {
         let is_guarded = self.steps[step].has(Operation::uses_database);
         let held = self.held_locks(step).into_iter();
@@ -170,7 +175,7 @@ impl Job {
             .filter_map(Operation::locked_key)
     }
 
-    /// The keys that it takes before this step, whether or not it has released them.
+    /// The keys that the job takes before this step, whether or not it has released them.
     pub(crate) fn granted_keys(&self, step: usize) -> impl Iterator<Item = &str> {
         self.steps[..step].iter().filter_map(Step::locked_key)
     }
@@ -179,7 +184,7 @@ impl Job {
         self.granted_keys(self.steps.len()).next().is_some()
     }
 
-    /// Whether it waits for a key while it holds another.
+    /// Whether the job waits for a key while it holds another key.
     pub fn nests_locks(&self) -> bool {
         let mut steps = self.steps.iter().enumerate();
         steps.any(|(index, step)| step.awaited_key().is_some() && !self.held_keys(index).is_empty())

@@ -1,6 +1,9 @@
 //! Finds the reads and the caches that no search can judge, because the jobs leave out their other half.
 //!
 //! A misspelt row is such a case: in `read user; write users`, the write is blind, and so can lose no update.
+//!
+//! Such a gap is called an *omission*. For example, a job reads a row that no job changes, or deletes a cache that no job fills. The
+//! jobs are still searched, but the check cannot pass. A write is *blind* if the job has not read the row before.
 
 use crate::job::{Job, Position};
 use crate::operation::Operation;
@@ -8,7 +11,7 @@ use crate::parse::help::for_option_of_lock;
 use crate::problem::{Problem, problem};
 use crate::rules::Violation;
 
-/// One for each row, in the order of the lines.
+/// Returns the omissions in the order of the lines, with at most one omission for each row.
 pub(crate) fn all(jobs: &[Job]) -> Vec<Violation> {
     let mut found = Vec::<Violation>::new();
     for (index, job) in jobs.iter().enumerate() {
@@ -77,6 +80,7 @@ fn option_as_key(operation: &Operation) -> Option<Problem> {
     )
 }
 
+/// Reports a read of a row that no job changes, if a later operation of the job may depend on that read.
 fn constant_row(jobs: &[Job], job: &Job, read: Position, row: &String) -> Option<Problem> {
     let changes = |row: &String| jobs.iter().any(|other| other.changes(row));
     let is_misspelling = |other: &String| other.trim_suffix('s') == row.trim_suffix('s');

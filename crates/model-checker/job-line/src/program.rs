@@ -4,6 +4,9 @@
 //!
 //! An *attempt* is one try of a worker to run its job. A *clock* is a sequence of events whose order matters: the fencing tokens,
 //! the grants of one lock, or the versions of one row. A *stamp* is a position in that sequence.
+//!
+//! A *unit of work* is one request, message or scheduled run. A *key* is the name of a lock. A write is *blind* if the job has not
+//! read the row before. A *cell* stores what one step of one unit of work has added to a row or sent in a call.
 
 use crate::job::Job;
 use crate::trigger::Trigger;
@@ -96,14 +99,14 @@ pub struct Step {
     /// The step happens only if all conditions hold. They are tested before any instruction.
     pub conditions: Vec<Condition>,
     pub instructions: Vec<Instruction>,
-    /// The rows that it reads from a replica.
+    /// The rows that the step reads from a replica.
     pub replicated_rows: Rows,
     pub changed_rows: Rows,
-    /// Whether it has a change that follows a read of any row.
+    /// Whether the step has a change that follows a read of any row.
     pub changes_after_read: bool,
-    /// Whether it has a change or a call.
+    /// Whether the step has a change or a call.
     pub is_effect: bool,
-    /// Whether it is a `lock` or an `unlock`.
+    /// Whether the step is a `lock` or an `unlock`.
     pub uses_lock: bool,
 }
 
@@ -122,7 +125,7 @@ impl Step {
         matches!(self.instructions[..], [Instruction::Unlock(_)])
     }
 
-    /// Whether a lock in the database protects it.
+    /// Whether a lock in the database protects the step.
     #[inline]
     pub fn is_guarded(&self) -> bool {
         matches!(self.conditions[..], [Condition::Connected(_), ..])

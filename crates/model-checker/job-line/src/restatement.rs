@@ -2,6 +2,9 @@
 //! line says too little.
 //!
 //! Only the user knows whether a restatement is true. It is therefore a question, and never a fix.
+//!
+//! A job's *line* is its text, such as `on request: lock; read row; write row; unlock`. A *step* is the part between two semicolons,
+//! and has one operation or several operations in one transaction. A write is *blind* if the job has not read the row before.
 
 use fencepost_document::wording::listed;
 
@@ -11,7 +14,7 @@ use crate::operation::Operation;
 
 #[derive(Clone, Debug)]
 pub struct Restatement {
-    /// The lines are true if the answer is yes.
+    /// The question for the user. The restated jobs describe the user's code if the answer is yes.
     pub question: String,
     pub jobs: Vec<Job>,
 }
@@ -96,7 +99,7 @@ fn same_value(job: &Job) -> Vec<OfJob> {
     writes.chunks(1).chain(together).map(restated).collect()
 }
 
-/// Asks about a read that a change of its row follows.
+/// Asks whether a read is really a `read pending`, if a change of its row follows.
 fn skip_when_done(job: &Job, read: Position) -> Option<OfJob> {
     let finishes = |later: &Position| {
         let mut rows = job.at(*later).changed_rows().iter();
@@ -116,7 +119,7 @@ fn skip_when_done(job: &Job, read: Position) -> Option<OfJob> {
     })
 }
 
-/// Asks about a blind write.
+/// Asks whether a blind write is really an `insert`.
 fn new_row(job: &Job, position: Position) -> Option<OfJob> {
     (!job.overwritten_rows(position).is_empty()).then(|| OfJob {
         question: format!("Does `{}` add a new row?", job.at(position)),
@@ -124,7 +127,7 @@ fn new_row(job: &Job, position: Position) -> Option<OfJob> {
     })
 }
 
-/// Asks about a read-modify-write of one row, if no other step can depend on its read.
+/// Asks whether a read-modify-write of one row is really an `increment`, if no other step can depend on its read.
 fn addition(job: &Job, position: Position) -> Option<OfJob> {
     let [row] = job.at(position).written_rows() else {
         return None;
@@ -155,7 +158,8 @@ fn addition(job: &Job, position: Position) -> Option<OfJob> {
     })
 }
 
-/// Asks about a step of reads alone, which moves behind the first step that depends on it.
+/// For a step that only reads, asks whether the first step that may depend on it is really independent. The restatement moves the
+/// reads after that step.
 fn later_read(job: &Job, position: Position) -> Option<OfJob> {
     let step = &job.steps[position.step];
     let rows = Vec::from_iter(step.operations.iter().flat_map(Operation::read_rows));

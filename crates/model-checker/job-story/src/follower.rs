@@ -1,6 +1,10 @@
 //! [`Follower`]: executes corrected jobs along the schedule of a counterexample.
 //!
 //! An edit moves, joins and adds steps. So for each step of the original, its worker runs on to the step with the same subject.
+//!
+//! The *schedule* is the order of the steps and faults. The *original* is the counterexample, and the *rerun* is the execution of the
+//! jobs with the fix. Two steps have the same *subject* if they have operations that act in the same way on the same lock, row,
+//! receiver, deduplication record or cache.
 
 use std::ops::Range;
 
@@ -12,7 +16,8 @@ use crate::names;
 
 /// What has become of one event of the original.
 pub(crate) struct Counterpart {
-    /// The events that its worker has executed for it. The last of them stands for the original event, unless the worker waits.
+    /// The events that the worker has executed in the rerun for the original event. The last of them stands for the original event,
+    /// unless the worker waits.
     pub events: Range<usize>,
     pub fate: Fate,
 }
@@ -79,7 +84,7 @@ impl Follower<'_> {
         answer.map_or(Fate::Missing, |answer| compared(answer, expected))
     }
 
-    /// Without a `step`, the worker of the original has ended.
+    /// Runs the worker on to its counterpart of `step`. If `step` is `None`, the worker of the original has ended.
     fn follow_step(&mut self, action: Action, step: Option<&Step>, expected: Answer) -> Fate {
         let (worker, team) = (action.worker(), self.rerun.team.clone());
         let own = self.rerun.state().workers.get(worker);
@@ -113,7 +118,7 @@ impl Follower<'_> {
         answer.map_or(Fate::Waits, |answer| compared(answer, expected))
     }
 
-    /// `None` if the action is not enabled.
+    /// Executes the action in the rerun. Returns `None` if the action is not enabled.
     fn take(&mut self, action: Action) -> Option<Answer> {
         let is_enabled = self.rerun.enabled(&Fault::ALL).contains(&action);
         is_enabled.then(|| self.rerun.push(action))?;

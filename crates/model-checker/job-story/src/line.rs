@@ -1,4 +1,7 @@
 //! [`Line`]: one row in the timeline of an execution of jobs. A row has a worker's step and what that step does to each thing it touches.
+//!
+//! A *unit of work* is one request, message or scheduled run. A *receiver* is the external service that a `call` goes to. A *cause* is
+//! the explanation of a counterexample in sentences.
 
 use std::fmt;
 
@@ -102,7 +105,7 @@ impl Line {
         Line::new(worker, LineKind::Plain, text)
     }
 
-    /// A transaction shows the last state of what it touches twice.
+    /// Sets the cell of a thing. If a transaction touches a thing twice, the cell shows only the last state.
     pub(crate) fn put(&mut self, thing: Thing, text: impl Into<String>) {
         self.cells.retain(|(other, _)| *other != thing);
         self.cells.push((thing, text.into()));

@@ -1,4 +1,8 @@
 //! The words for workers, keys and actions. A change of the words for an action breaks the schedules that users have saved.
+//!
+//! A *team* is a set of workers, and says which job and which unit of work (a request, a message or a scheduled run) each worker has.
+//! A *member* is one such pair of a job and a unit of work. A *key* is the name of a lock. An *action* is a step of a worker, or a
+//! fault. A saved *schedule* lists its actions by their words.
 
 use fencepost_document::wording::counted;
 use fencepost_job::{Action, Member, State, Team};

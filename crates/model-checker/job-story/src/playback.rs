@@ -1,4 +1,8 @@
 //! [`Playback`]: any execution, with a line and a state for each event.
+//!
+//! An *event* is one step or fault, and its *line* is its row in the timeline. A *team* is a set of workers, and says which job and
+//! which unit of work (a request, a message or a scheduled run) each worker has. A *thing* is a lock, a deduplication record, a
+//! database row, the receiver of a call, or the cache.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -10,7 +14,7 @@ use crate::history::{Act, History};
 use crate::line::{Line, Thing};
 use crate::names;
 
-/// A worker or what it touches, and its state: "lock" and "held by B".
+/// The name of a worker or a thing, and a description of its state: "lock" and "held by B".
 pub type Fact = (String, String);
 
 #[derive(Clone, Debug)]
@@ -19,7 +23,7 @@ pub struct Playback {
     pub jobs: Vec<usize>,
     /// The start of each member of the team, and then one line for each event.
     pub lines: Vec<Line>,
-    /// The number of lines before that of the first event.
+    /// The number of lines before the line of the first event.
     pub starts: usize,
     /// The state after the starts, and then the state after each event.
     pub states: Vec<Snapshot>,

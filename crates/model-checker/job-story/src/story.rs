@@ -1,4 +1,7 @@
 //! [`Story`]: a counterexample, with the step that has done the damage and the steps that matter for it.
+//!
+//! The *playback* has one *line* of the timeline for each event of the execution. The *finding* describes the violation, and lists the
+//! *things* (locks, rows and so on) that take part in it. A *harm* is a property of jobs, such as `lost-update`.
 
 use fencepost_document::wording::listed;
 use fencepost_job::Execution;
@@ -33,7 +36,7 @@ impl Story {
         let (playback, history) = Playback::with_history(execution);
         let (team, mut finding) = (&execution.team, history.finding(harm, end));
         for member in &team.members {
-            // Such a key decides whether a unit of work is attempted at all.
+            // The lock of a `try lock` matters, because it decides whether a message or a scheduled run is attempted at all.
             let job = &team.job(*member).source;
             let tried = job
                 .operations()
@@ -186,7 +189,7 @@ impl Story {
         )
     }
 
-    /// One sentence for each run of a worker's steps that matter, and then the violation.
+    /// The explanation of the counterexample: one sentence for each sequence of relevant steps of one worker, and then the violation.
     pub fn cause(&self) -> String {
         let told = Vec::from_iter(self.relevant_lines().filter(|line| !line.phrase.is_empty()));
         let runs = told.chunk_by(|one, next| one.subject == next.subject && !one.ends_attempt);

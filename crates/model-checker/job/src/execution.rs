@@ -2,6 +2,9 @@
 //!
 //! Counterexamples, timelines and schedules are all executions. The search merges all values that no serial order (running the
 //! units of work one after another) produces into the single value `OTHER`. An execution keeps these values distinct.
+//!
+//! A *team* is a set of workers, and says which job and which unit of work (a request, a message or a scheduled run) each worker has.
+//! An *action* is a step of a worker, or a fault. A *symbolic value* stands for data by recording how the data was computed.
 
 use std::collections::HashSet;
 use std::sync::Arc;

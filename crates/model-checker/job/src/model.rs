@@ -1,4 +1,8 @@
 //! [`JobModel`]: jobs as a [`stateright::Model`].
+//!
+//! A *team* is a set of workers, and says which job and which unit of work (a request, a message or a scheduled run) each worker has.
+//! The model's first action chooses the team. A *serial order* runs the units of work one after another, and the outcomes of the
+//! serial orders are the correct outcomes.
 
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
@@ -24,7 +28,8 @@ pub struct JobModel {
     has_all_teams: bool,
 }
 
-/// The members of a team. Its serial orders are computed when it first starts.
+/// The members of a team, and the team itself, which is built when it first starts. The team is `None` if it has too many serial
+/// orders.
 type Roster = (Vec<Member>, OnceLock<Option<Arc<Team>>>);
 
 /// The index of the team and its state, once a team has been chosen.

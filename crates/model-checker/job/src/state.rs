@@ -2,6 +2,9 @@
 //!
 //! A *unit of work* is one request, message or scheduled run. A *team* says which job and which unit of work each worker has. A
 //! *stamp* is the position of a fencing token, a lock grant or a row version in the order of its kind.
+//!
+//! An *attempt* is one try of a worker to run its job. A *key* is the name of a lock. An *item* is what one `insert`, `increment`,
+//! `decrement` or `ensure` has added to a row. Values are symbolic: they record how data was computed.
 
 use fencepost_job_line::Harms;
 use fencepost_job_line::program::{Clock, Keys, MAX_CLOCKS, MAX_ROWS, Program, Rows};
@@ -47,14 +50,14 @@ pub struct Worker {
     pub member: Member,
     /// `None` once the worker has ended.
     pub attempt: Option<Attempt>,
-    /// A copy of an attempt that has failed. It executes one more step.
+    /// A late request, as a copy of the attempt that has failed. It executes one more step.
     pub late: Option<Attempt>,
-    /// Whether it has ended with a failure.
+    /// Whether the worker has ended with a failure.
     pub has_failed: bool,
     pub held: Keys,
-    /// The keys that have outlived its attempts, and stay taken until they expire.
+    /// The keys that have outlived the worker's attempts, and stay taken until they expire.
     pub abandoned: Keys,
-    /// The earlier values that a replica can still return to it, the oldest first.
+    /// The earlier values that a replica can still return to the worker, the oldest first.
     pub(crate) past: Vec<View>,
 }
 
@@ -81,13 +84,13 @@ pub struct Unit {
     /// The number of steps up to the last change or call that some attempt has executed.
     pub reached: usize,
     pub is_recorded: bool,
-    /// Whether `read pending` has skipped it.
+    /// Whether `read pending` has skipped this unit of work.
     pub(crate) was_skipped: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct Row {
-    /// The value that last replaced it.
+    /// The value that last replaced the row's contents.
     pub value: Value,
     /// The item of an `ensure`.
     pub ensured: Value,
@@ -175,10 +178,12 @@ impl State {
                 used[usize::from(*stamp / 64)] |= 1 << (*stamp % 64);
             });
             used[0] |= 1;
+            // Stamp 0 always counts as used. There is no gap if the used stamps are the lowest bits of the first word.
             let has_gap = used[1..] != [0; 3] || used[0] & used[0].wrapping_add(1) != 0;
             if has_gap {
                 self.each_stamp(index, *clock, row_of_slot, |stamp| {
                     let (word, bit) = (usize::from(*stamp / 64), *stamp % 64);
+                    // The new stamp is the number of used stamps below the old stamp.
                     let lower = used[..word]
                         .iter()
                         .chain(&[used[word] & ((1 << bit) - 1)])

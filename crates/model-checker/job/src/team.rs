@@ -1,4 +1,11 @@
 //! [`Team`]: some workers, each with a job and a unit of work.
+//!
+//! A *unit of work* is one request, message or scheduled run. A *member* is a pair of a job and a unit of work. A *serial order* runs
+//! the units one after another, and the outcomes of the serial orders are the correct outcomes. A scheduled job *polls* if it uses
+//! `read pending`.
+//!
+//! A *slot* is an index into the rows of a state, where a row per message has one entry for each unit. A *cell* stores one call, or
+//! one *item*, which is what an `insert`, `increment` or `decrement` adds to a row.
 
 use std::sync::Arc;
 
@@ -172,6 +179,7 @@ pub(crate) fn add_teams(
         let can_share =
             routine.trigger.is_schedule() || routine.trigger == Trigger::Message && has_redelivery;
         // Within a job, the units with more workers come first.
+        // A job that polls has only one unit of work, and only the deliveries of a message or the instances of a run share a unit.
         let most = match last.filter(|last| last.job == job) {
             Some(_) if routine.polled_rows != 0 => 0,
             Some(last) => members.iter().filter(|member| *member == last).count(),

@@ -1,4 +1,8 @@
 //! Makes a [`JobPlan`] for each configuration of a file of jobs.
+//!
+//! A *configuration* is the file with at most one variant and the `--set` overrides applied. A *variant* is a named set of settings in
+//! a model file, with the verdicts that are expected for those settings. A *named lock* is a lock model that the user names beside the
+//! jobs, and that is checked separately.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,7 +19,8 @@ use crate::plan::options::{Mode, Options};
 use crate::plan::request::overridden_text;
 
 impl Options {
-    /// The plans of a file of jobs, or of `--job` beside a lock. `None` for any other model.
+    /// Returns the plans for a file of jobs, or for `--job` beside a named lock. Returns `None` for any other model. `named` has the
+    /// properties that `--property` selects.
     pub(crate) fn job_plans(
         &self,
         file: &ModelFile,
@@ -82,7 +87,8 @@ impl Options {
         self.select(plans, named)
     }
 
-    /// Adds the file's own settings if no variant has them and no variant is safe, as for a model.
+    /// Plans each variant. As for a model, it also plans the file's own settings, unless some variant has the same settings or is
+    /// expected to be safe.
     fn plans_of_variants(&self, file: &Arc<ModelFile>) -> Result<Vec<JobPlan>, RequestError> {
         let each = file
             .variants
@@ -106,6 +112,7 @@ impl Options {
         Ok(plans)
     }
 
+    /// Plans one configuration. If `checks_expectations` is true, its verdicts are compared with the variant's expectations.
     fn job_plan(
         &self,
         file: &Arc<ModelFile>,

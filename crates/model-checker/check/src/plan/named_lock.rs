@@ -1,6 +1,7 @@
 //! A lock that is named beside jobs, as in `check LOCK --job …` or by the key `lock` of their file.
 //!
-//! The jobs are searched under an ideal lock. The named lock is checked separately, to learn which faults make a worker lose it.
+//! The jobs are searched under an *ideal lock*, which has no protocol and can simply be lost at any time. The named lock is checked
+//! separately, to learn which faults make a worker lose it.
 
 use std::path::Path;
 
@@ -78,7 +79,8 @@ fn check_lock(Part { file, set, .. }: &Part) -> Result<(), SpecError> {
     Ok(())
 }
 
-/// Rejects the jobs about which the ideal lock says nothing, or something else than the named one.
+/// Rejects jobs that do not take a lock, and jobs that use `with token`. The ideal lock's tokens always increase, but the named lock's
+/// tokens may not.
 pub(super) fn check_jobs(lock: &ModelFile, design: &Design) -> Result<(), SpecError> {
     let (title, help) = if design.operations().any(Operation::has_token) {
         (

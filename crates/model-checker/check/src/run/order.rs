@@ -4,6 +4,9 @@
 //! 2. The driver answers the plan's other queries.
 //! 3. If the plan asks for any number of clients, `any_clients` extends or refutes the proofs.
 //! 4. A result that cannot pass without a second check gets it.
+//!
+//! A *plan* says what to check in one configuration, and consists of *queries* that one search each answers. The *driver* chooses and
+//! runs those searches. A storage's *rule* is its protection against concurrent writes, such as a version column.
 
 use std::sync::Arc;
 
@@ -25,6 +28,7 @@ type Round<'a, E> = dyn FnMut(&mut Budget, &Plans) -> Checks<E> + 'a;
 fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Checks<E> {
     let spent_before = budget.spent_states();
     let (mut rest, mut without_lock) = (plans.to_vec(), None);
+    // Step 1. `work` checks the clients and the storage without the lock, and `others` has the remaining properties.
     if let [plan] = plans
         && let Some([work, others]) = alone::split(plan, budget.has_reductions)
     {
@@ -38,6 +42,7 @@ fn check<E>(budget: &mut Budget, plans: &Plans, round: &mut Round<'_, E>) -> Che
     if let Some(proof) = without_lock {
         alone::merge(&plans[0], &mut results[0], &proof);
     }
+    // Step 4.
     for result in &mut results {
         let mut second = |plan| {
             let plans = [Arc::new(plan)];
@@ -66,7 +71,8 @@ fn with_any_clients<E>(
         if let Some(family) = result.plan.any_clients.clone() {
             budget.release(1);
             any_clients::extend(result, &family, &mut |query, most_states| {
-                // The abstraction leaves time to look for a counterexample.
+                // The search of the abstraction has no `most_states`. It reserves time for one more search, which looks for a
+                // counterexample.
                 let allowance = budget.allowance(u32::from(most_states.is_none()));
                 budget.search_within(query, allowance, most_states, &mut search)
             })?;
@@ -91,8 +97,8 @@ impl Budget {
         })
     }
 
-    /// Like [`Budget::run`], with up to `threads` searches at a time. With a limit on states or
-    /// memory there is only one, because what each search gets of these would depend on timing.
+    /// Like [`Budget::run`], with up to `threads` searches at a time. With a limit on states or memory, only one search runs at a
+    /// time, because each search's share of that limit would otherwise depend on timing.
     ///
     /// # Errors
     /// An error of `search`.

@@ -1,8 +1,12 @@
-//! The violations that a correct design has too. They are tolerated once the data is proved safe.
+//! Finds the violations that a correct design has too. They are *tolerated* (reported without failing the check) once the data is
+//! proved safe.
 //!
-//! A conditional write loses no update, but an earlier holder can write first, and the current one is then refused.
-//! The earlier holder's write is harmless only if it also relies on no value that has been replaced.
-//! Behind a fence, an idle holder need never learn that it has been replaced.
+//! A conditional write does not lose updates, but an earlier holder can write first, and the current holder's write is then rejected.
+//! The earlier holder's write is harmless only if it also does not rely on a value that has been replaced. If the store checks fencing
+//! tokens (a *fence*), an idle holder need never learn that it has been replaced.
+//!
+//! A *harm* is a property about damaged data or a repeated effect. A *row* is the result for one property. A proof is *vacuous* if the
+//! situation in which the property could fail never occurs.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +18,8 @@ use fencepost_semantics::property::{Property, PropertyId};
 use crate::verdict::searched::{PropertyResult, Searched, is_harm};
 
 impl Searched {
-    /// Gives the harmless violations their status. That depends on other verdicts, so it follows each change of these.
+    /// Gives the harmless violations their status. The status depends on other verdicts, so this runs after each change of the
+    /// verdicts.
     pub(crate) fn tolerate_harmless(&mut self) {
         let harmless = Vec::from_iter(self.properties().map(|row| self.is_harmless(row)));
         for (row, is_harmless) in self.properties.values_mut().zip(harmless) {
@@ -95,7 +100,7 @@ impl Searched {
     }
 }
 
-/// Whether one client alone is refused without a fault, judged by the cheapest counterexample.
+/// Whether the row is a `false-rejection` that needs neither a fault nor a second writer, judged by its shortest counterexample.
 pub(crate) fn is_lone_refusal(row: &PropertyResult) -> bool {
     let needs_fault_or_rival = row.trace().is_some_and(|trace| {
         let program = trace.program();

@@ -2,6 +2,11 @@
 //!
 //! A violation fails unless it is harmless, or the model or the user tolerates it. A gap in the evidence gives *unknown*: a required property
 //! without a verdict or with a vacuous proof, an omission in the model, or no property at all.
+//!
+//! A *verdict* is what the search has found out about a property, and its *status* is what that verdict means for the check. A proof
+//! is *vacuous* if the situation in which the property could fail never occurs. An *omission* is something that the model leaves out
+//! although the checker needs it. A *goal* is a situation that should be reachable. A *variant* is a named set of settings in a model
+//! file, with the verdicts that are expected for those settings.
 
 use fencepost_loader::{Expected, ExpectedVerdict};
 use fencepost_search::Verdict;
@@ -10,7 +15,7 @@ use crate::verdict::searched::{PropertyResult, Searched};
 use crate::verdict::status::{Conclusion, Status};
 
 impl PropertyResult {
-    /// The status of its verdict.
+    /// Computes the status of this property's verdict.
     pub(crate) fn decide(&self) -> Status {
         let Some(expected) = self.plan.expectation(self.id) else {
             return self.status_without_expectation();
@@ -25,7 +30,7 @@ impl PropertyResult {
         }
     }
 
-    /// The status in a check of this configuration alone.
+    /// The status that the verdict has if it is not compared with a variant's expectation.
     pub(crate) fn status_without_expectation(&self) -> Status {
         let is_required = self.plan.deciding.contains(&self.id) && !self.is_harmless;
         match &self.verdict {
@@ -39,7 +44,7 @@ impl PropertyResult {
         }
     }
 
-    /// Whether it is a violation or an unreachable goal.
+    /// Whether the property is violated, or is a goal that is proved unreachable.
     fn is_refuted(&self) -> bool {
         if self.info().is_goal() {
             self.verdict.is_proof()
@@ -61,12 +66,12 @@ impl PropertyResult {
         must_hold && !self.info().has_examples() && !self.plan.may_tolerate(self.id)
     }
 
-    /// Whether it is a vacuous proof, and the variant does not expect that.
+    /// Whether the verdict is a vacuous proof that the variant does not expect.
     fn lacks_evidence(&self) -> bool {
         !self.plan.expected_vacuous.contains(&self.id) && self.vacuity().is_some()
     }
 
-    /// Whether it fails a check of this configuration alone. A variant may still expect it.
+    /// Whether the verdict fails a check of this configuration alone. A variant may still expect the verdict.
     pub fn is_defect(&self) -> bool {
         self.status_without_expectation() == Status::Violated
     }
@@ -77,7 +82,7 @@ impl PropertyResult {
         self.verdict.is_proof() && !self.is_vacuous_gap()
     }
 
-    /// Whether it is a vacuous proof that keeps the check from passing.
+    /// Whether the verdict is a vacuous proof that keeps the check from passing.
     pub fn is_vacuous_gap(&self) -> bool {
         self.status == Status::Unknown && self.verdict.is_proof()
     }
@@ -98,7 +103,7 @@ impl Searched {
         self.worst_status_by(|row| row.status)
     }
 
-    /// The worst result of the verdicts alone, if they have these statuses.
+    /// The worst result of the verdicts alone, if `status` gives the status of each verdict.
     pub(crate) fn worst_status_by(&self, status: fn(&PropertyResult) -> Status) -> Conclusion {
         let best = if self.error.is_some() {
             Conclusion::ModelError

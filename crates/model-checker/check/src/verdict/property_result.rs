@@ -1,4 +1,8 @@
 //! [`PropertyResult`]: the verdict on one property, with its search.
+//!
+//! A *verdict* is what the search has found out, and the *status* is what that verdict means for the check. A result is also called a
+//! *row*, after its place in the report's table. A proof is *vacuous* if the situation in which the property could fail never occurs.
+//! A *goal* is a situation that should be reachable, so its "counterexample" is an example. A *tick* is the model's unit of time.
 
 use std::sync::Arc;
 
@@ -157,7 +161,7 @@ impl PropertyResult {
         Some(self.search.trace(self.verdict.counterexample()?))
     }
 
-    /// The number of clients, if it is proved for that alone although any number was asked for.
+    /// The configured number of clients, if the property is proved only for that number although the user has asked for any number.
     pub fn only_proved_for(&self) -> Option<usize> {
         match self.clients {
             Some(ClientScope::Exactly(count)) if self.verdict.is_proof() => Some(count),
@@ -170,7 +174,7 @@ impl PropertyResult {
         self.verdict.is_proof() && self.vacuity().is_none()
     }
 
-    /// Why it is a vacuous proof, if it is one.
+    /// If the verdict is a vacuous proof, returns the reason.
     pub fn vacuity(&self) -> Option<String> {
         if !self.verdict.is_proof() || self.info().is_goal() {
             return None;

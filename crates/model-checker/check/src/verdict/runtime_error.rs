@@ -1,4 +1,8 @@
 //! Replays a failed search in the interpreter to report a model error with its source location and path.
+//!
+//! A *model error* is a mistake in the model's own code that only shows when the code runs. The search reports it as a list of
+//! *choices*, each of which selects one transition. A *link* holds the messages in flight from one sender to one server, and has a
+//! limited size.
 
 use fencepost_document::SpecError;
 use fencepost_loader::Model;
@@ -96,13 +100,16 @@ impl RuntimeError {
 
 /// What the interpreter finds at the end of a failure's path.
 enum End {
+    /// This event causes this error.
     Failed(Event, ModelError),
+    /// The path leads to a loop of steps in which time never passes.
     Stopped(StoppedTime),
+    /// The path does not lead to an error in this model.
     Unexplained,
 }
 
 fn replay(product: &Product, choices: &[Choice]) -> End {
-    // Errors quote real counter values, but a cycle only closes on renamed ones.
+    // Errors quote the real values of counters, but a loop only returns to the same state once the counters are renumbered.
     let (mut real, mut normalised) = (product.initial(), product.initial());
     for choice in choices {
         let Some(event) = product.event(&real, *choice) else {

@@ -1,4 +1,7 @@
 //! [`Searched`]: the verdicts of one configuration, before the further checks that decide its exit code.
+//!
+//! A *verdict* is what a search has found out about one property. A *query* is the part of a check that one search answers. A *bound*
+//! is a restriction under which a proof holds, such as "at most 1 crash", whereas a *limit* on time, states or memory stops a search.
 
 use std::sync::Arc;
 
@@ -32,9 +35,9 @@ pub struct Searched {
     pub(crate) error: Option<RuntimeError>,
     /// The further searches of a plan that asks for any number of clients.
     pub any_clients: Option<AnyClients>,
-    /// Present if the harm of a storage is ruled out whatever the lock does.
+    /// Present if the storage is proved to protect the data whatever the lock does.
     pub without_lock: Option<WithoutLock>,
-    /// The table that was known before these verdicts.
+    /// The storage's table of single faults, if it was known before these verdicts.
     pub(crate) early_table: Option<Arc<EarlyTable>>,
 }
 
@@ -44,7 +47,7 @@ pub struct AnyClients {
     pub views: ViewFindings,
     /// The sum over the abstraction and the ordinary searches.
     pub statistics: Statistics,
-    /// The user's limit, if it stopped one of them.
+    /// The user's limit, if it stopped one of these searches.
     pub limit: Option<Limit>,
     /// The bounds of the proofs, beyond those of the configured number.
     pub bounds: IndexSet<String>,
@@ -151,7 +154,7 @@ impl Searched {
 
     /// Failures first and notes last, each group in the order of [`harm_first`].
     ///
-    /// A stale write follows a stale decision, because its cheapest counterexample may then be a harmless write.
+    /// `stale-overwrite` comes after a failing `stale-decision`, because its shortest counterexample may then be a harmless write.
     pub fn properties_by_weight(&self) -> impl Iterator<Item = &PropertyResult> {
         let decision = self
             .properties
@@ -170,6 +173,7 @@ impl Searched {
         rows.into_iter()
     }
 
+    /// The first limit that stopped a search.
     pub fn cut_off(&self) -> Option<Limit> {
         self.limits().next()
     }

@@ -22,7 +22,8 @@ pub const TOLERATED: &str = "tolerated";
 
 const IMPOSSIBLE: &str = " cannot happen";
 
-/// Whether the property is named after what must not happen. Nothing is assumed about a user's own name, unless it is the name of a property of jobs, which a model of a job can use.
+/// Whether the property is named after what must not happen. Nothing is assumed about a user's own name, unless it is the name of a
+/// property of jobs, which a model of a job can use.
 pub fn names_failure(id: PropertyId, program: &Program) -> bool {
     match id.built_in() {
         Some(property) => !matches!(property, Property::TokenOrder | Property::WorkDone),
@@ -93,7 +94,8 @@ pub fn claims(properties: &[PropertyId], program: &Program) -> String {
     }
 }
 
-/// Returns a sentence about the speed of steps, for a counterexample or a model error that no search in lockstep has found.
+/// Returns a sentence about the speed of steps, for a counterexample or a model error that no search in lockstep has found. In
+/// *lockstep*, every thread that is ready takes exactly one step in each tick, the model's unit of time.
 pub fn needed_pace(program: &Program) -> Option<&'static str> {
     program.mode.has_fast_steps.then(|| {
         if program.measures_time() {

@@ -1,6 +1,9 @@
 //! Allocates the state of pauses, crashes, partitions and inexact clocks, and the fault budgets.
 //!
-//! A budget that is unlimited or 0 has no slot.
+//! A *budget* is the number of times that a fault can still happen. A budget that is unlimited or 0 has no slot.
+//!
+//! A state is a vector of small integers called *slots*. The *adversary* is the part of the model that says which faults can happen. A
+//! drifting clock cycles through *phases*, which the program lists in `beats`, and a clock's *offset* is its distance from real time.
 
 use fencepost_document::collections::IntoTree;
 use fencepost_language::program::PauseTarget;
@@ -75,6 +78,7 @@ impl Allocator<'_> {
         }
     }
 
+    /// Allocates a slot with the values 0 and 1 for a fact about a machine.
     fn flag(&mut self, machine: Machine, predicate: &str) -> u16 {
         self.slot(
             format!("{} {predicate}", self.program.machine_name(machine)),
@@ -126,6 +130,7 @@ impl Allocator<'_> {
                 ClockOwner::Shared(_) => Owner::World,
             };
             let (low, high) = clocks.range(index);
+            // Slots cannot be negative, so an offset is stored as its distance from the lowest possible offset.
             let encode = |offset: i32| to_u16((low..offset).len());
             let mut slot = |what: &str, max| {
                 (max > 0).then(|| self.slot(format!("clock of {}: {what}", clock.name), max, owner))

@@ -1,6 +1,10 @@
 //! Allocates the links of the delayed network.
 //!
 //! All entries of a link have the same layout, so a message moves by copying a range of slots.
+//!
+//! A *link* holds the messages in flight from one sender to one server of a service that has a message delay. A state is a vector of
+//! small integers called *slots*. A message's *stage* says how far its request has got. An operation's `rests` are the places at which
+//! it can wait, and each of them has a stage of its own.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -47,6 +51,7 @@ impl Allocator<'_> {
         Ok(())
     }
 
+    /// Allocates one entry of the link with this `index`.
     fn message(
         &mut self,
         name: &str,

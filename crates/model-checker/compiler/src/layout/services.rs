@@ -1,6 +1,11 @@
 //! Allocates the variables of services, and the deadlines of their internal actions.
 //!
 //! The locks of a table of grants are numbered in slot order.
+//!
+//! A state is a vector of small integers called *slots*. A *grant field* is a variable of the type `grant`, which stores a lock's
+//! holder and, if the lock expires, the remaining lease. An *internal action* is code that a service runs by itself, and its
+//! *deadline* is the timer by whose end it must run. An *instance* of an action or fault is one choice of its server and its
+//! parameters.
 
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Domain, Machine, Program, ServerId, ServiceId, Type, Variable};
@@ -42,6 +47,7 @@ impl Allocator<'_> {
         Ok(())
     }
 
+    /// Records in the layout each grant field among these variables, with one entry for each element of a table.
     fn grant_fields(
         &mut self,
         variables: &[Variable],

@@ -1,6 +1,9 @@
 //! Shapes: how a value of each type is encoded in consecutive cells.
 //!
 //! Cells are non-negative. All zeros encode `none`, an empty collection, or the lowest number.
+//!
+//! A *cell* is one small integer, in the state or in a local variable. A *protected value* is a `data` field of a service, and a
+//! *snapshot* is what a read of that value returns. The *monitors* are the code that checks the properties.
 
 use std::sync::Arc;
 
@@ -57,7 +60,7 @@ pub(crate) enum Shape {
         holder: Scalar,
         max_lease: u16,
     },
-    /// The length, then space for this many members.
+    /// The length, then space for the members. The fields are the shape of a member and the capacity.
     Queue(Arc<Shape>, u16),
     /// A sorted queue without duplicates.
     Set(Arc<Shape>, u16),
@@ -71,6 +74,7 @@ pub(crate) enum Shape {
         optional: bool,
         fields: Vec<Shape>,
     },
+    /// The entries, one after another. The fields are the number of entries and the shape of an entry.
     Table(u16, Arc<Shape>),
 }
 

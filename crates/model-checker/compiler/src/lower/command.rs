@@ -3,6 +3,11 @@
 //! Priority is encoded as in timed automata with committed locations: a command is disabled while something
 //! of higher priority is pending. In a timed program only a rule can have priority, and the search tests that once for all
 //! commands.
+//!
+//! A state is a vector of small integers called *slots*. A *command* is a condition on the state (its *guard*) together with the code
+//! that can run when the guard holds. A *tick* is the model's unit of time. An *urgent* condition keeps the next tick from happening
+//! while it holds. A *timed* program has real durations instead of ticks. A *rule*, or internal action, is a `when` block that a
+//! server runs by itself.
 
 use fencepost_language::program::ClientId;
 use fencepost_semantics::cancel;
@@ -12,7 +17,7 @@ use fencepost_semantics::next_state::Group;
 use super::builder::Builder;
 use crate::ir::{BinOp, Command, Expr, Stmt, TRUE, Urgent, Var, all};
 
-/// Highest first.
+/// The priority of a command. The highest priority comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Priority {
     /// The choice of the initial values.
@@ -25,7 +30,7 @@ pub(super) enum Priority {
     Normal,
 }
 
-/// A conjunction of `slot == value` tests.
+/// A conjunction of `slot == value` tests, each as the pair `(slot, value)`.
 pub(super) type Equalities = Vec<(u16, u16)>;
 
 impl Builder<'_> {
@@ -100,7 +105,7 @@ impl Builder<'_> {
         }
     }
 
-    /// Records the actor of the commands that `declare` appends.
+    /// Records `actor` as the client that executes the commands that `declare` appends.
     pub(super) fn acting(&mut self, actor: Option<ClientId>, declare: impl FnOnce(&mut Self)) {
         let first = self.out.commands.len();
         declare(self);
@@ -109,7 +114,7 @@ impl Builder<'_> {
         }
     }
 
-    /// Appends a condition that blocks the tick.
+    /// Appends a condition that blocks the tick. `recurs` says whether it can become true repeatedly within one tick.
     pub(super) fn urgent(&mut self, recurs: bool, condition: impl FnOnce(&mut Self) -> Expr) {
         let condition = self.query(condition);
         self.out.urgent.push(Urgent { condition, recurs });
@@ -121,7 +126,7 @@ impl Builder<'_> {
             .map(|(slot, value)| self.get(*slot).is(*value)))
     }
 
-    /// No thread has stepped in this tick.
+    /// The tests that hold if no thread has taken a step in this tick.
     pub(super) fn start_of_tick(&self) -> Equalities {
         let threads = self.layout.threads.iter().filter(|_| !self.is_timed());
         threads.map(|it| (it.stepped, 0)).collect()

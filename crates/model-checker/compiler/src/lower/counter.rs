@@ -3,6 +3,11 @@
 //! A raised counter gets a value above every rank. That is exact only if it was the maximum of its class,
 //! which is checked at run time unless it holds by construction. In a class with
 //! [keys](fencepost_language::transform::counter_keys) all this applies to each key alone.
+//!
+//! `raise` increments a counter, such as a fencing token. A *class* is a set of counters that are compared with one another, and a
+//! counter's *rank* is its position in their order. A class *lags* if a counter that was not the maximum is raised. A *key* is a part
+//! of a class, such as the tokens of one lock in a table, whose counters are only compared with each other. Each key has its own range
+//! of `stride` values.
 
 use std::sync::Arc;
 
@@ -59,6 +64,7 @@ impl Builder<'_> {
         for (class, counters) in std::mem::take(&mut self.out.raised) {
             let is_assigned =
                 |slot: Option<u16>| slot.is_none_or(|it| self.out.assigned.contains(&it));
+            // `counters` is a sorted set of pairs `(key, slot)`, so two raised counters with the same key are neighbours.
             let mut neighbours = counters.iter().zip(counters.iter().skip(1));
             if !neighbours.any(|(a, b)| a.0 == b.0) && !counters.iter().any(|it| is_assigned(it.1))
             {
@@ -74,6 +80,7 @@ impl Builder<'_> {
         }
     }
 
+    /// Emits the test that reports a lag if some counter with the same key was higher than `value` before this transition.
     fn check_ranks(&mut self, class: ClassId, value: &Expr, entry: u16) {
         let first = self.raised_key_offset(class, value, entry);
         let end = first.plus(self.layout.shapes(self.program).key_stride(class));

@@ -1,7 +1,11 @@
 //! Lowers crashes and restarts of servers and nodes, in the crash-recovery failure model.
 //!
-//! A crash resets volatile state at once. The machine then restarts in the same transition, or stays down
-//! and may recover at the start of a tick. Requests in flight survive.
+//! A crash resets volatile state immediately. The machine then restarts in the same transition, or stays down and may recover at the
+//! start of a tick. Requests in flight survive.
+//!
+//! To *lower* is to translate into the compiler's intermediate representation: the methods here emit code that the search runs later.
+//! A *node* is a machine on which clients run. A *tick* is the model's unit of time. A fault's *budget* is the number of times that it
+//! can still happen. A *belief* is a client's assumption that it holds a lock.
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{ClientId, Instruction, Machine, ServerId, ServiceId};
@@ -114,7 +118,7 @@ impl Builder<'_> {
         );
     }
 
-    /// Operations that wait at the server never reply.
+    /// Resets the server's volatile variables. The operations that are waiting at the server never reply.
     fn kill_server(&mut self, service: ServiceId, server: ServerId) {
         self.reset_volatile(VariableOwner::Server(service, server));
         for (thread, slots) in self.layout.threads.iter_enumerated() {
@@ -147,6 +151,7 @@ impl Builder<'_> {
         for thread in self.program.clients[client].threads.clone() {
             self.close_connections(thread);
             self.clear_thread(thread);
+            // `true` selects the locals that outlive their thread.
             self.reset_locals(thread, true);
             self.set_label(thread, None);
             for (data, _) in self.program.data.iter_enumerated() {
@@ -158,7 +163,7 @@ impl Builder<'_> {
         }
     }
 
-    /// Starts a machine and runs `on restart`. Its threads may have to wait for the next tick.
+    /// Starts a machine and runs `on restart`. If `skips_tick` is true, the machine's threads have to wait for the next tick.
     fn boot(&mut self, machine: Machine, skips_tick: bool) {
         self.choose_values(&self.program.open_after_restart(machine));
         match machine {

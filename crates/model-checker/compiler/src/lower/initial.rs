@@ -2,6 +2,11 @@
 //!
 //! A system has a single initial state. Where the program leaves something open, the only enabled command in
 //! that state enumerates the possibilities.
+//!
+//! To *lower* is to translate into the compiler's intermediate representation: the methods here emit code that the search runs later.
+//! A *command* is a condition on the state (its *guard*) together with the code that can run when the guard holds. A variable is
+//! *open* if it is declared `= any`. A clock's *offset* is its distance from real time, its *skew* is its distance from other clocks,
+//! and its *phase* is its position in the cycle that models drift.
 
 use fencepost_language::program::Type;
 use fencepost_language::program::initial_state::VariableOwner;
@@ -69,6 +74,7 @@ impl Builder<'_> {
     /// Chooses each clock's rate, phase and offset, and discards combinations that exceed the allowed skew.
     fn choose_clocks(&mut self) {
         let clocks = &self.program.adversary.clocks;
+        // `offsets` has the chosen offset and the allowed skew of each earlier clock whose skew is limited.
         let (mut offsets, mut too_far) = (Vec::<(Expr, u16)>::new(), Vec::new());
         for (index, (clock, slots)) in clocks.all.iter().zip(&self.layout.clocks).enumerate() {
             let phase = self.choose(clock.beats.len());
@@ -76,7 +82,7 @@ impl Builder<'_> {
                 .choose(clock.ahead.len())
                 .select(clock.ahead.iter().copied());
             let offset = self.save(&offset);
-            // In continuous time, the rate of a clock is not part of a location.
+            // In a program with real durations, the rate of a clock is not stored in the slots of the state.
             self.set(slots.phase.filter(|_| !self.is_timed()), phase);
             self.set(slots.offset, offset.minus(clocks.range(index).0));
             if let Some(skew) = clock.apart {

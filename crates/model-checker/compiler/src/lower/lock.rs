@@ -1,6 +1,12 @@
 //! Lowers a server's grants and releases.
 //!
 //! Each statement splits on the lock and the client, so that its observation is constant.
+//!
+//! To *lower* is to translate into the compiler's intermediate representation: the methods here emit code that the search runs later.
+//! An *observation* is an event that the code reports to the monitors, which check the properties. A *grant field* is a server's
+//! variable that names a lock's holder. Its first slot has the client's number plus 1, or 0 if the lock is free, and a second slot can
+//! have the remaining lease. A *promise* is one server's commitment that a client has the lock. A *quorum* is the number of servers
+//! that must name a client before it holds the lock.
 
 use fencepost_language::program::{ClientId, Expr as Source, LockId, Place, ServerId};
 use fencepost_semantics::interpreter::observation::{ClearedBy, Observation};
@@ -11,7 +17,8 @@ use crate::ir::{Event, Expr, FALSE, sum};
 use crate::layout::Shape;
 
 impl Builder<'_> {
-    /// `durations` are the length of the lease and the length promised to the client.
+    /// Lowers the assignment of a client to a grant field. `durations` are the length of the lease and the length promised to the
+    /// client. If `joins` is true, the monitors observe `Joined` instead of a grant.
     pub(super) fn grant(
         &mut self,
         scope: &Scope,
@@ -94,6 +101,7 @@ impl Builder<'_> {
         });
     }
 
+    /// Whether this field does not name the client yet, and is the last field that the client needs for a quorum.
     fn completes_quorum(&self, field: &Address, client: ClientId) -> Expr {
         let others =
             self.layout.grants.iter().filter(|it| {
@@ -112,7 +120,8 @@ impl Builder<'_> {
         server.map_or(0, |(_, server)| server)
     }
 
-    /// Clears a grant field at a constant address.
+    /// Clears a grant field at a constant address. If `revokes` is true, the monitors see a revocation instead of a release by the
+    /// caller.
     pub(super) fn release(&mut self, actor: Actor, field: &Address, revokes: bool) {
         let (lock, server) = (field.lock, self.grantor(actor, field.lock));
         let thread = actor.caller().map(|_| actor.thread(self.program));

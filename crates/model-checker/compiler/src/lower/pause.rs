@@ -2,6 +2,12 @@
 //!
 //! A pause starts only where it can matter: before a ready step or handler or, if it is unbounded, while a
 //! holder idles. It ends at the start of a tick, at the latest when its timer expires.
+//!
+//! To *lower* is to translate into the compiler's intermediate representation: the methods here emit code that the search runs later.
+//! A *node* is a machine on which clients run. A *handler* is client code that runs when a notification arrives. A *tick* is the
+//! model's unit of time. A pause *rule* allows some pauses, and its *budget* is the number of pauses that it has left. The slot
+//! `pause.state` is 0 while the target runs. A pause sets it to 1 plus the pause's longest duration, or to 1 if the pause is
+//! unbounded.
 
 use fencepost_language::program::{ClientId, PauseTarget, ThreadId};
 use fencepost_semantics::interpreter::Event;
@@ -13,7 +19,7 @@ use crate::ir::{Expr, FALSE, any};
 use crate::layout::PauseSlots;
 
 impl<'a> Builder<'a> {
-    /// No pause stops the thread.
+    /// The tests that hold if no pause stops the thread.
     pub(super) fn unpaused(&self, thread: ThreadId) -> Equalities {
         self.none_paused(&self.program.pauses_of_thread(thread))
     }
@@ -78,6 +84,7 @@ impl<'a> Builder<'a> {
             .map(|it| self.has_budget(self.layout.pause_budgets[*it]))
             .collect();
         let rules = pause.rules.iter().zip(&affordable);
+        // The first rule with budget left applies, and decides whether the pause is unbounded.
         let is_unbounded = rules.rfold(FALSE, |later, (rule, applies)| {
             applies.if_else(length(*rule).is_none(), later)
         });

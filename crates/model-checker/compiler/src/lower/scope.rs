@@ -1,6 +1,11 @@
 //! The static context of source code: who executes it, and where its variables are stored.
 //!
 //! Code is specialised for each executor (partial evaluation), so `me` and `caller` are constants.
+//!
+//! A state is a vector of small integers called *slots*. A *cell* is one integer of a value, in a slot or in a local variable of the
+//! generated code. A *shape* says how a value is laid out in cells. A *handler* is client code that runs when a notification arrives.
+//! An *observation* is an event that the code reports to the monitors, which check the properties. A *protected value* is a `data`
+//! field of a service, and a *snapshot* is what a read of that value returns.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -23,7 +28,7 @@ pub(super) struct Actor {
     pub(super) thread: Option<ThreadId>,
     pub(super) server: Option<(ServiceId, ServerId)>,
     pub(super) operation: Option<u8>,
-    /// The line of the call, if the operation can wait and the network is instant.
+    /// The line of the call, if the operation can wait and the network has no message delay.
     pub(super) call: Option<Pc>,
 }
 
@@ -99,7 +104,7 @@ impl Scope {
 #[derive(Clone)]
 pub(super) enum Cells {
     Slots,
-    /// Locals, from this one on.
+    /// The cells are local variables, starting with the local that has this index.
     Locals(usize),
     /// Read-only: a constant argument, or the member that a `where` clause tests.
     Bound(Rc<[Expr]>),
@@ -125,6 +130,7 @@ pub(super) struct Address {
 pub(super) struct Index {
     pub(super) value: Expr,
     pub(super) count: u16,
+    /// The number of cells from one entry of the table to the next.
     pub(super) stride: u16,
 }
 

@@ -1,4 +1,12 @@
 //! Lowers what happens to snapshots: they are replaced, lose their marks, are served, and travel in replies and notices.
+//!
+//! A *protected value* is a `data` field of a service, and a *snapshot* is what a read of that value returns. A snapshot is *current*
+//! until a write *replaces* its value. A thread *serves* a snapshot when it answers a request with it. A replaced snapshot has a
+//! *mark* for each serving thread in whose present request it was still current, and that thread may still serve it. A *notice* is a
+//! notification, and a *signal* is a report to the code that checks the properties.
+//!
+//! A snapshot is stored in one integer, its *cell*: 0 for `none`, 1 if it is replaced, and 2 if it is current. The bits from
+//! `FIRST_MARK` upwards are the marks.
 
 use std::collections::BTreeMap;
 
@@ -83,6 +91,7 @@ impl Builder<'_> {
         mut body: impl FnMut(&mut Self, Provenance, bool),
     ) {
         let cell = self.value(scope, snapshot, None).number_or(-1).plus(1);
+        // The index selects one of the cases below: 0 is `none`, 1 is replaced, 2 is current, and 3 is replaced but marked.
         let index = match just_replaced(self.program) {
             0 => cell,
             _ => has_mark(&cell, mark).if_else(3, cell.gt(2).if_else(1, &cell)),
@@ -101,7 +110,7 @@ impl Builder<'_> {
         );
     }
 
-    /// Emits a signal for each kind of snapshot in some values that a thread takes, outdated ones first.
+    /// Emits a signal for each kind of snapshot in some values that a thread takes. Outdated snapshots come first.
     pub(super) fn signal_snapshots<'v>(
         &mut self,
         thread: ThreadId,

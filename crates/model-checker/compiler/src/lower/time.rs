@@ -2,6 +2,10 @@
 //!
 //! Every timer counts down by the same rule, in [`Builder::elapse`]. An expired timer stays expired, even if
 //! its clock is set back. A drifting clock is a cycle of phases, each of which advances it by whole ticks.
+//!
+//! To *lower* is to translate into the compiler's intermediate representation: the methods here emit code that the search runs later.
+//! A *tick* is the model's unit of time. A *belief* is a client's assumption that it holds a lock, which can end with a timer. An
+//! *instant* is a stored reading of a clock. A *timed* program has real durations instead of ticks.
 
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_semantics::interpreter::{self, Choices};
@@ -12,6 +16,7 @@ use crate::ir::{Event, Expr, Procedure, Stmt, TimerDecl};
 use crate::layout::Scalar;
 
 impl Builder<'_> {
+    /// Counts a running timer down by `ticks`. If the timer expires, resets the slots in its `clears`.
     fn elapse(&mut self, declared: &TimerDecl, ticks: &Expr) {
         let remaining = Expr::Remaining(declared.timer);
         self.when(remaining.gt(0), |b| {
@@ -143,6 +148,7 @@ impl Builder<'_> {
                             b.charge(*budget);
                             return b.report_jump(rule, clock);
                         }
+                        // The choices from 1 to `rule.ahead` jump forward by that many ticks. The higher choices jump back.
                         let choice = b
                             .choose(i32::from(rule.ahead) + i32::from(rule.back))
                             .plus(1);

@@ -1,4 +1,9 @@
 //! The edits that move `lock` and `unlock`, and the rule that no edit takes a step out of a lock.
+//!
+//! An *edit* is a small change that the search for a fix tries. A job's *line* is its text, such as
+//! `on request: lock; read row; write row; unlock`. A *step* is the part between two semicolons, and has one operation or several
+//! operations in one transaction. A *key* is the name of a lock. A lock *covers* the steps between its `lock` and its `unlock`. An
+//! operation's *subject* identifies it across edits. A *bare* `unlock` does not name its key.
 
 use std::collections::BTreeMap;
 
@@ -49,12 +54,14 @@ impl<'a> Counts<'a> {
         counts
     }
 
+    /// The number of operations with this subject that this key does not cover.
     fn outside(&self, subject_and_key: &(Subject, &'a str)) -> usize {
         self.total.get(&subject_and_key.0).unwrap_or(&0)
             - self.inside.get(subject_and_key).unwrap_or(&0)
     }
 }
 
+/// If the job nests locks, makes it take all of them at its first `lock`, in the order of their keys. This prevents a deadlock.
 pub(super) fn sort_keys(job: &mut Job) {
     let first = job
         .steps

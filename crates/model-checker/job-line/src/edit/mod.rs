@@ -1,6 +1,10 @@
 //! [`Edit`]: the small changes to a job's line that the search for a fix tries. That search decides whether an edit helps.
 //!
 //! A [`Revision`] applies edits in one place at a time, so that the search can undo each edit separately.
+//!
+//! A job's *line* is its text, such as `on request: lock; read row; write row; unlock`. A *step* is the part between two semicolons,
+//! and has one operation or several operations in one transaction. A *change* is an operation that modifies a row. The *record* is the
+//! deduplication record that `mark done` or `claim` stores.
 
 mod clauses;
 mod locks;
@@ -21,33 +25,43 @@ pub use ties::Tied;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Edit {
+    /// Adds `with key`, an idempotency key, to a call.
     AddKey,
     /// Adds `at least once` to a call.
     AllowRepeat,
     /// Adds `at most once` to a call.
     AllowLoss,
+    /// Adds `if unchanged`, optimistic locking, to a write.
     AddVersion,
+    /// Adds `with token`, a fencing token, to a write.
     AddToken,
     AddReadToken,
     ReadPrimary,
     WaitForLock,
     /// Gives each entry of the cache a lifetime.
     ExpireEntries,
+    /// Moves a step of reads into the transaction of the next change.
     JoinReads,
+    /// Puts a change into one transaction with the next change.
     JoinWrites,
+    /// Puts `claim` into the transaction of the last change that must not be repeated.
     ClaimWithWrite,
+    /// Stores the record after the last change or call.
     RecordLast,
+    /// Puts `claim` before the first change or call.
     ClaimFirst,
     /// Moves calls, and changes of other stores, before the step after which a retry would skip them.
     FinishLast,
     /// Moves a call that may be lost behind the last change, which then decides whether the call is made.
     CallLast,
     DeleteAfterWrite,
+    /// Takes nested locks in the order of their keys.
     SortKeys,
     /// Moves a step under the lock of its job.
     ExtendLock,
     /// Like `ExtendLock`, but a job without a lock gets the lock of the other jobs.
     MoveUnderLock,
+    /// Replaces a lock by an advisory lock in the database.
     LockInDatabase,
     /// Turns `on schedule` into `on schedule with retry`.
     Retry,
@@ -198,7 +212,7 @@ fn last_step(job: &Job, test: impl Fn(&Operation) -> bool) -> Option<usize> {
     job.steps.iter().rposition(|step| step.has(&test))
 }
 
-/// The steps keep their indexes, but can be empty.
+/// Removes the operations that pass the test. The steps keep their indexes, but can become empty.
 fn remove(job: &mut Job, test: impl Fn(&Operation) -> bool) {
     for step in &mut job.steps {
         step.operations.retain(|operation| !test(operation));

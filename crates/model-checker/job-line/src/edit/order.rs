@@ -1,6 +1,12 @@
 //! The edits that move steps, or join them in transactions. No edit moves a read past a step that depends on it.
 //!
 //! Only the main database gets new transactions, because another store may have none.
+//!
+//! An *edit* is a small change that the search for a fix tries. A job's *line* is its text, such as
+//! `on request: lock; read row; write row; unlock`. A *step* is the part between two semicolons, and has one operation or several
+//! operations in one transaction. A *change* modifies a row, and an *effect* is a change or a call. The *record* is the deduplication
+//! record that `mark done` or `claim` stores. A *pending* row is a row that `read pending` returns until the job has finished it. The
+//! parameter `all` has all jobs as they are before the edit.
 
 use super::{last_step, remove};
 use crate::job::{Job, Position, Step};
@@ -64,7 +70,8 @@ pub(super) fn join_change(job: &mut Job, index: usize, all: &[Job]) {
     }
 }
 
-/// A line has to state the store of a row only once, in any job.
+/// Whether the operation uses the main database. The store of a row needs to be stated only once, in any job, so this looks at all
+/// jobs.
 fn is_in_database(operation: &Operation, all: &[Job]) -> bool {
     let is_elsewhere = |other: &Operation| {
         other
@@ -77,7 +84,7 @@ fn is_in_database(operation: &Operation, all: &[Job]) -> bool {
     operation.uses_database() && !all.iter().flat_map(Job::operations).any(is_elsewhere)
 }
 
-/// Adds the rows of a write to the one before it, if they have the same conditions.
+/// Adds the rows of the `later` write to the `earlier` write, if both have the same conditions. Returns whether it has done so.
 fn merge_rows(later: &mut Operation, earlier: &mut Operation) -> bool {
     let mut renamed = later.clone();
     if let Operation::Write { rows, .. } = &mut renamed {
@@ -93,6 +100,7 @@ fn merge_rows(later: &mut Operation, earlier: &mut Operation) -> bool {
     }
 }
 
+/// Moves the record, as a `claim`, into the transaction of the last database change that must not be repeated.
 pub(super) fn claim_with_write(job: &mut Job, all: &[Job]) {
     let is_unrepeatable = |position: &Position| {
         job.must_not_repeat(*position) && is_in_database(job.at(*position), all)
@@ -103,7 +111,8 @@ pub(super) fn claim_with_write(job: &mut Job, all: &[Job]) {
     }
 }
 
-/// A record in the transaction of the last change stays there, or that change could be repeated.
+/// Stores the record after the last effect. A record in the transaction of the last change stays there, or that change could be
+/// repeated.
 pub(super) fn record_last(job: &mut Job) {
     let last = last_step(job, Operation::is_effect);
     let Some(last) = last.filter(|last| !job.steps[*last].has(Operation::sets_record)) else {
@@ -127,7 +136,8 @@ pub(super) fn record_last(job: &mut Job) {
     }
 }
 
-/// An early record can lose work, so a job gets it only for a step that could otherwise be repeated.
+/// Puts `claim` before the first effect. An early record can lose work, so a job gets it only for a step that could otherwise be
+/// repeated.
 pub(super) fn claim_first(job: &mut Job) {
     let is_at_risk = job.positions().any(|position| {
         job.must_not_repeat(position) && !job.steps[position.step].has(Operation::sets_record)
@@ -168,6 +178,7 @@ pub(super) fn call_last(job: &mut Job, index: usize) {
     }
 }
 
+/// Puts `delete cache` after the last change of a row that some job caches without a lifetime.
 pub(super) fn delete_after_write(job: &mut Job, all: &[Job]) {
     let is_cached = |row: &String| {
         all.iter().any(|other| {

@@ -1,4 +1,8 @@
 //! [`Revision`]: the user's jobs with some edits, each of which can be taken back.
+//!
+//! An *edit* is a kind of small change that the search for a fix tries, and a *patch* is one edit in one place. An *outbox* is a table
+//! of calls that still have to be made, and its *sender* is an added job that makes them. A *slot* is the position of a job or a
+//! sender in a list that always has room for all senders.
 
 use std::sync::Arc;
 
@@ -75,7 +79,7 @@ impl Revision {
         })
     }
 
-    /// Makes another edit in each place of this edit.
+    /// Replaces the edit `old` by the edit `new` in each place where `old` was made.
     pub fn replacing(&self, old: Edit, new: Edit) -> Option<Revision> {
         self.with_only(self.patches.iter().map(|patch| Patch {
             edit: if patch.edit == old { new } else { patch.edit },
@@ -88,6 +92,8 @@ impl Revision {
         let count = self.original.len();
         loop {
             let (before, mut index) = (self.patches.len(), 0);
+            // An `index` below `count` takes back all patches of that job and its sender. A higher `index` takes back the single patch
+            // at `index - count`.
             while index < count + self.patches.len() {
                 let is_kept = |(own, patch): &(usize, &Patch)| {
                     patch.slot % count != index && count + own != index

@@ -1,4 +1,8 @@
 //! The conditions under which a step that uses rows several times is atomic.
+//!
+//! A *condition* is a sentence in the report that tells the user what the real system must do for the proof of the jobs to apply to
+//! it. A function that builds a condition returns `None` if the jobs do not need that condition. A *step* is one transaction of a job.
+//! A *phantom* is a row that does not exist yet when a transaction looks for it.
 
 use super::proof::{Proof, RECORDS, acts_on_reads, changes, list, modifies, rows_of};
 use crate::job::{Job, Position, Step};
@@ -59,6 +63,8 @@ pub(super) fn needs(proof: &Proof) -> Vec<String> {
             rows_of(operation).filter(|row| proof.is_changed(row) && !proof.is_exclusive(row));
         all.extend(rows.map(|row| Access { job, position, row }));
     }
+    // The steps that need isolation fall into three groups: transactions that change the main database, steps that only read, and
+    // steps that change another store.
     let (mut changing, mut reading, mut elsewhere) = (Vec::new(), Vec::new(), Vec::new());
     for accesses in all.chunk_by(|one, other| std::ptr::eq(one.step(), other.step())) {
         let (job, step) = (accesses[0].job, accesses[0].step());
@@ -86,7 +92,8 @@ pub(super) fn needs(proof: &Proof) -> Vec<String> {
     needs.into_iter().flatten().collect()
 }
 
-/// PostgreSQL detects only conflicts between serializable transactions, so the level applies to all of them.
+/// Asks for `SERIALIZABLE` if an access can miss a phantom. PostgreSQL detects only conflicts between serializable transactions, so
+/// the level applies to all of them.
 fn serializable(proof: &Proof, accesses: &[Access<'_>]) -> Option<String> {
     let phantoms = || accesses.iter().filter(|own| own.can_miss_row(proof));
     let rows = list(phantoms().map(|own| own.row), "or")?;
@@ -106,7 +113,7 @@ fn serializable(proof: &Proof, accesses: &[Access<'_>]) -> Option<String> {
     ))
 }
 
-/// A read `with token` locks its row anyway.
+/// Asks for `FOR UPDATE` on reads. A read `with token` is left out, because it locks its row anyway.
 fn row_locks(accesses: &[Access<'_>]) -> Option<String> {
     let is_plain_read =
         |own: &&Access<'_>| own.operation().is_read() && !own.operation().has_token();

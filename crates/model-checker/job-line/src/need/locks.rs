@@ -1,4 +1,8 @@
 //! The conditions on locks, and on the order of the steps around them.
+//!
+//! A *condition* is a sentence in the report that tells the user what the real system must do for the proof of the jobs to apply to
+//! it. A function that builds a condition returns `None` if the jobs do not need that condition. A *key* is the name of a lock. An
+//! *advisory lock* is a lock in the database. A *per-unit* key is a separate lock for each request, message or run.
 
 use fencepost_document::wording::joined;
 use indexmap::{IndexMap, IndexSet};
@@ -57,7 +61,8 @@ fn first_after_commit<'a>(proof: &Proof, job: &'a Job, index: usize) -> Option<&
     (!can_share).then_some(&next.operations[0])
 }
 
-/// The first read of a job can be of any moment since the job has started, unless it is part of a change.
+/// Asks that reads do not reuse old data. A job's first read is exempt unless it is part of a change, because it may return the data
+/// of any moment since the job has started.
 fn fresh_read(proof: &Proof) -> Option<String> {
     let orders = |step: &Step| {
         step.has(|own| !own.uses_lock() || own.locked_key().is_some() && proof.relies_on(own))
@@ -105,7 +110,8 @@ fn own_connection(proof: &Proof) -> Option<String> {
     ))
 }
 
-/// Any other `try lock` only fails or skips while the key is taken, which the search has covered.
+/// Asks that a lock expires if a worker can leave it taken. A `try lock` counts only in a scheduled job. Any other `try lock` only
+/// fails or skips while the key is taken, which the search has covered.
 fn expiry(proof: &Proof) -> Option<String> {
     let can_be_left = proof.covers_any(&[Fault::Crash, Fault::LostAnswer]);
     let locks = proof.places().filter(|(job, _, lock)| {

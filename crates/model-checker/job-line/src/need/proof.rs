@@ -1,4 +1,8 @@
 //! [`Proof`]: jobs that a search has found safe, and the facts about them from which their conditions follow.
+//!
+//! A *condition* is a sentence in the report that tells the user what the real system must do for the proof to apply to it. A *key* is
+//! the name of a lock. A *unit of work* is one request, message or scheduled run. A scheduled job *polls* the rows that it reads with
+//! `read pending`.
 
 use std::fmt::Display;
 
@@ -127,7 +131,7 @@ pub(super) fn modifies(operation: &Operation) -> bool {
     operation.is_change() || operation.sets_record() || operation.has_token()
 }
 
-/// Whether anything that the rule judges can depend on the job's reads.
+/// Whether anything that the check judges (a change, a call or a permanent cache entry) can depend on the job's reads.
 pub(super) fn acts_on_reads(job: &Job) -> bool {
     job.operations()
         .any(|operation| operation.is_effect() || operation.fills_permanently())

@@ -1,4 +1,9 @@
 //! The conditions on ids, deduplication records, idempotency keys and retries.
+//!
+//! A *condition* is a sentence in the report that tells the user what the real system must do for the proof of the jobs to apply to
+//! it. A function that builds a condition returns `None` if the jobs do not need that condition. The *id* identifies a unit of work,
+//! which is one request, message or scheduled run. The *record* is the deduplication record that `mark done` or `claim` stores. A
+//! scheduled job *polls* the rows that it reads with `read pending`. An *outbox* is a table of calls that another job makes later.
 
 use indexmap::IndexSet;
 
@@ -50,7 +55,8 @@ fn id(proof: &Proof, job: &Job) -> Option<String> {
     ))
 }
 
-/// A record only saves work if every effect of the job is a call that may be repeated.
+/// Asks that the record is kept. If every effect of the job is a call that may be repeated, the record only saves work, and there is
+/// no condition.
 fn record(_: &Proof, job: &Job) -> Option<String> {
     let is_relied_on = job
         .positions()

@@ -1,4 +1,9 @@
 //! The conditions on the steps that change rows, and on other code that uses those rows.
+//!
+//! A *condition* is a sentence in the report that tells the user what the real system must do for the proof of the jobs to apply to
+//! it. A function that builds a condition returns `None` if the jobs do not need that condition. A *guard* is the test of a row's
+//! version (`if unchanged`, optimistic locking) or of a fencing token (`with token`). A *pending* row is a row that `read pending`
+//! returns until a job has finished it.
 
 use super::proof::{Proof, acts_on_reads, changes, list};
 use crate::job::Job;
@@ -130,7 +135,7 @@ fn delete_by_id(proof: &Proof) -> Option<String> {
     ))
 }
 
-/// Only a change that follows a read finishes a row.
+/// Asks that a change without an earlier read leaves a row pending. In the model, only a change that follows a read finishes a row.
 fn stays_pending(proof: &Proof) -> Option<String> {
     let is_pending = |row: &String| {
         proof

@@ -1,4 +1,4 @@
-//! The steps, and what a user may have meant by other words.
+//! The help in the errors for a job's line: how each step is written, and what a user may have meant by other words.
 
 use fencepost_document::duration;
 use fencepost_document::wording::nearest;
@@ -44,7 +44,7 @@ const CONDITION: &str = "write `read ROWS`: what follows a read may depend on it
 const DURATION: &str = "write `lock`, which can be lost at any time. Without `unlock`, it only expires. \
     For real durations, name the lock: `fencepost check LOCK --set ttl=30s --job …`";
 
-/// Words that begin no step, separated by spaces, and the help for them.
+/// Pairs of words that do not begin a step, separated by spaces, and the help for those words.
 const OTHER_WORDS: [(&str, &str); 19] = [
     (
         "on",
@@ -97,7 +97,7 @@ const OTHER_WORDS: [(&str, &str); 19] = [
     ),
 ];
 
-/// For a word that begins no step. `joined` is the operation before it in the same transaction.
+/// The help for a word that does not begin a step. `joined` is the operation before the word in the same transaction.
 pub(super) fn instead_of(word: &str, joined: Option<&Operation>) -> String {
     let known = OTHER_WORDS
         .iter()
@@ -115,7 +115,7 @@ pub(super) fn instead_of(word: &str, joined: Option<&Operation>) -> String {
     }
 }
 
-/// For a word that follows a whole operation.
+/// The help for an unexpected word that follows a complete operation.
 pub(super) fn after(operation: &Operation, word: &str) -> &'static str {
     match (operation, word) {
         (_, ".") => "leave it out",
@@ -151,7 +151,7 @@ pub(super) fn after(operation: &Operation, word: &str) -> &'static str {
     }
 }
 
-/// `None` for a word that can be a key.
+/// The help for a word after `lock` that looks like an option. Returns `None` for a word that can be the name of a lock.
 pub(crate) fn for_option_of_lock(word: &str) -> Option<&'static str> {
     match word.replace(['-', '_'], "").as_str() {
         "nowait" | "nonblocking" | "noblock" | "nx" | "try" => Some(NO_WAIT),
@@ -160,7 +160,7 @@ pub(crate) fn for_option_of_lock(word: &str) -> Option<&'static str> {
     }
 }
 
-/// For a step that begins like this operation, and goes on with other words.
+/// The help for a step that begins like this operation, and goes on with other words.
 pub(super) fn for_other_words<'a>(
     operation: &Operation,
     mut words: impl Iterator<Item = &'a str>,

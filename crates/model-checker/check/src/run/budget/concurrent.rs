@@ -1,6 +1,10 @@
-//! Answers several queries at once.
+//! Answers several queries concurrently.
 //!
 //! Most searches are too small to occupy several threads, and the zone search uses only one.
+//!
+//! A check consists of *queries*, and one search answers each query. A *slot* holds a query and, later, its answer. A search's
+//! *allowance* is the time that it may use. A *timed* query is about a model with real durations, and the *zone search* is the engine
+//! for such models.
 
 use std::panic::resume_unwind;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -22,7 +26,7 @@ type Position = (usize, usize);
 struct Schedule<'a, E> {
     budget: &'a mut Budget,
     checks: &'a mut [Vec<Slot>],
-    /// The next query is the last.
+    /// The queries that have not started. The next query is at the end.
     queue: Vec<Position>,
     failures: Vec<(Position, E)>,
 }
@@ -66,7 +70,7 @@ impl Budget {
         let mut checks = self.slots(plans);
         let threads = threads.min(checks.iter().map(Vec::len).sum());
         if threads > 1 && self.allows_concurrency() {
-            // The size of the other searches can depend on this one's answer.
+            // The first query runs alone, because the size of the check's other searches can depend on its answer.
             for slots in &mut checks {
                 if !slots[0].query.hints.demand.decisive.is_empty() {
                     self.release(1);
@@ -131,7 +135,7 @@ impl<'a, E: Send> Schedule<'a, E> {
     fn record(&mut self, position: Position, answer: Result<Answer, E>, allowance: Duration) {
         match answer {
             Err(error) => self.failures.push((position, error)),
-            // It stays unanswered, and so runs again when it has the machine to itself.
+            // A query that has run out of memory stays unanswered, and so runs again when it has the machine to itself.
             Ok(Ok(search)) if search.found.limit() == Some(Limit::NoMemory) => {
                 self.budget.waiting += 1;
             }

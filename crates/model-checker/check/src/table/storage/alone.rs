@@ -1,6 +1,10 @@
 //! Proves that a storage's rule, such as a version column, protects the data whatever the lock does.
 //!
 //! The proof searches [the work alone](Model::work_alone), which is a model of the clients and the storage without the lock.
+//!
+//! The *harms* are the properties about damaged data, such as `lost-update`. The *table* is the part of a storage's report that has
+//! one row for each single fault. Throughout this file, `own` is the plan of the user's model, with its lock. In *lockstep*, every
+//! thread that is ready takes exactly one step in each tick, the model's unit of time.
 
 use std::sync::Arc;
 
@@ -24,8 +28,9 @@ pub(crate) fn harms(model: &Model) -> Vec<PropertyId> {
         .collect()
 }
 
-/// The check of the work alone, if that stands for this one.
+/// Plans the check of the work alone, if that check can stand in for `own`. `is_late` says whether messages can arrive late.
 pub(crate) fn plan(own: &CheckPlan, is_late: bool) -> Option<CheckPlan> {
+    // The view abstraction proves a property for any number of clients.
     let has_views = !is_late && !own.model.calls_service();
     let file = parse(&own.model.work_alone(is_late)?);
     Some(with_clients(&file, has_views.then_some("any")))
@@ -84,7 +89,7 @@ pub(crate) fn split(own: &CheckPlan, has_reductions: bool) -> Option<[Arc<CheckP
     let store = program
         .storage
         .filter(|_| !own.checks_expectations() && (has_reductions || !own.asked_by_name))?;
-    // A request that its thread has abandoned acts like one more client.
+    // A request that its thread has abandoned acts like one more client, so a delayed store needs a proof for any number of clients.
     let needs_any = own.has_any_clients() || program.network.delay(store).is_some();
     let prompt = plan(own, false).filter(|alone| alone.has_any_clients() || !needs_any);
     // A row of the table is proved as its cell is, and may have no progress to check.
@@ -121,7 +126,8 @@ pub(crate) fn merge(own: &Arc<CheckPlan>, rest: &mut Searched, alone: &Searched)
             clients,
             ..row.clone()
         };
-        // No other property shows that a limit has come before the work was seen to run.
+        // The search of the lock has no property of its own that could report a limit. If a limit has stopped that search, the work
+        // may not have been seen to run, so the verdict is unknown.
         if let Some(limit) = search
             .found
             .limit()

@@ -1,4 +1,9 @@
 //! Fills the first column of the table: what each single fault does to the lock and its storage as they are.
+//!
+//! The *table* is the part of the report of `--storage` that has one row for each single fault. Its first row has no fault. A *cell*
+//! is the result of one row in one column. A *harm* is a property about damaged data, such as `lost-update`. The storage's *rule* is
+//! its protection against concurrent writes, such as a version column. The *verdicts* are the results of the main check, which is
+//! separate from the table.
 
 use std::sync::Arc;
 
@@ -77,6 +82,7 @@ pub(super) fn sharing_time<T>(session: &mut Session, run: impl FnOnce(&mut Sessi
     }
 }
 
+/// Calls `run` with half of the session's budget, and then restores the budget.
 fn with_half<T>(session: &mut Session, run: impl FnOnce(&mut Session) -> T) -> T {
     let half = session.budget.half();
     let whole = std::mem::replace(&mut session.budget, half);
@@ -131,7 +137,7 @@ fn rows_of_single_faults(
     let proved = |fault| proved_by(check, fault);
     let mut rows = column(session, base, &[], kind, &proved, known);
 
-    // What happens without a fault can happen with one.
+    // The first row has no fault. A violation that happens without a fault can also happen in every other row.
     if let Some(harm) = required_harm(&rows[0]) {
         for row in rows
             .iter_mut()
@@ -162,6 +168,7 @@ fn rows_of_single_faults(
     rows
 }
 
+/// The harm that the row violates, if that violation fails the row's check.
 fn required_harm(row: &StorageRow) -> Option<PropertyId> {
     match row.as_it_is {
         Cell::Violates(harm) if row.plan.requires(harm) => Some(harm),
@@ -169,7 +176,7 @@ fn required_harm(row: &StorageRow) -> Option<PropertyId> {
     }
 }
 
-/// Decides an undecided row, by a cell about its required harms.
+/// Gives an undecided row the result `cell`, which is about the harms that the row must exclude.
 fn settle(row: &mut StorageRow, cell: Cell) {
     if row.conclusion == Conclusion::Unknown {
         row.conclusion = cell.conclusion();
@@ -195,7 +202,8 @@ fn proved_by(check: &Searched, fault: SingleFault) -> Vec<PropertyId> {
     proofs.map(|row| row.id).collect()
 }
 
-/// Checks each row with these settings.
+/// Checks each row with these settings. `proved` gives the harms that are already ruled out under a fault, and `known` is a harm that
+/// is already known to happen without any fault.
 pub(crate) fn column(
     session: &mut Session,
     base: &CheckPlan,
