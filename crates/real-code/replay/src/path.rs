@@ -1,4 +1,7 @@
-//! The model executions to replay: a counterexample, the same schedule under a repair, or a random path.
+//! Chooses the execution of a model to replay on real servers: a counterexample, the same schedule under a repair, or a random path.
+//!
+//! A *counterexample* is an execution that violates a property, and its *schedule* is its order of events. A *repair* is a variant of
+//! the model that is meant to prevent the violation. A *tick* is the model's unit of time.
 
 use fencepost_check::advice::compare::Comparison;
 use fencepost_check::{Backend, CheckPlan, PropertyResult, Session};
@@ -12,6 +15,7 @@ use fencepost_trace::{Step, Trace};
 use crate::error::{Error, Result};
 use crate::interrupt;
 
+/// If a random path takes this many steps in one tick, time is taken to have stopped.
 const MAX_STEPS_PER_TICK: usize = 1000;
 
 /// A random path takes a fault, or ends a pause or outage, this many times less often than another event.
@@ -40,7 +44,7 @@ pub(crate) fn counterexample(plan: CheckPlan) -> Result<Trace> {
     row.and_then(PropertyResult::trace).ok_or_else(unknown)
 }
 
-/// Follows a counterexample's schedule in a repair, as `--compare` does, up to the first request that is newly refused.
+/// Follows a counterexample's schedule in a repair, as `--compare` does, up to the first request that only the repair rejects.
 pub(crate) fn until_refusal(
     original: &Trace,
     repair: &CheckPlan,
@@ -101,6 +105,7 @@ pub(crate) fn random(program: &Program, seed: u64, ticks: u16) -> Result<Executi
                 event,
                 Event::Resume(_) | Event::Recover { .. } | Event::Heal
             ) || execution.steps.last().is_some_and(|step| step.faults > 0);
+            // Undo a rare event most of the time, and choose again.
             if is_rare && random.u8(..FAULT_RARITY) > 0 {
                 execution.steps.pop();
             } else if *event == Event::Tick {

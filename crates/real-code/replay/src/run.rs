@@ -1,4 +1,8 @@
 //! Executes a script in real time, prints the transcript, and compares the servers with the model.
+//!
+//! A *script* is an execution of a model, translated to requests with their expected responses. A *tick* is the model's unit of time.
+//! Each tick gets a fixed real duration. A replay has *diverged* if a server behaves differently from the model. It is *inconclusive*
+//! if timing or a failed request could explain the result.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -55,7 +59,7 @@ struct Replay<'a> {
     tokens: Tokens,
     deadlines: Deadlines,
     tick_length: Duration,
-    /// The real time of tick 0. It moves by the lag of each expiry.
+    /// The real time of tick 0. It moves forward by the time that each real expiry is late.
     origin: Instant,
 }
 
@@ -75,10 +79,12 @@ impl Replay<'_> {
         let began = Instant::now();
         let result = self.execute(index);
         let ended = Instant::now();
+        // Check for lateness twice: against the timers from before the step, and against the timers that the step has started.
         let missed = self.deadlines.missed(step.tick, ended);
         self.deadlines
             .update(&step.timers, step.tick, began, self.tick_length);
         let missed = missed.or_else(|| self.deadlines.missed(step.tick, ended));
+        // A lease is overdue if it has run out, but the model's server has not yet revoked it.
         let is_race = steps[index.saturating_sub(1)..=index]
             .iter()
             .any(|it| it.has_overdue_lease);

@@ -1,6 +1,7 @@
 //! Real deadlines for the model's leases, timers and timeouts.
 //!
-//! A step is late if one of them may have run out in real time while it still runs in the model.
+//! A *tick* is the model's unit of time. A step of a replay is *late* if one of these timers may have run out in real time while it
+//! still runs in the model. A late step proves nothing about the model.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -15,11 +16,11 @@ const ROUNDING: Duration = Duration::from_millis(2);
 /// The remaining ticks of timers, by name.
 pub(crate) type Timers = BTreeMap<String, Ticks>;
 
-/// The timers that a step starts, and with zero ticks those that it stops.
+/// The timers that a step starts, with their lengths. The timers that it stops are included with zero ticks.
 pub(crate) fn changed(program: &Program, before: &State, step: &Step) -> Timers {
     let (old, mut timers) = (all(program, before), all(program, &step.after));
     timers.retain(|name, left| step.event != Event::Tick && old.get(name) != Some(left));
-    // A promise outlives a server that forgets it.
+    // A lease that a server has granted gets its own timer, because it remains valid even if the server forgets it.
     for seen in &step.seen {
         if let Observation::Granted {
             server,

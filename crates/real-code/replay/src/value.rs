@@ -1,4 +1,7 @@
 //! Arguments and answers, and the correspondence between the model's counters and real tokens.
+//!
+//! A model numbers its fencing tokens with small *counters*, while a real server returns numbers of its own, such as revisions. The two
+//! agree if they are in the same order. Only counters of the same *class* can be compared with each other.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -11,7 +14,7 @@ pub(crate) enum Value {
     Number(i64),
     /// A client's name or a unique id.
     Text(String),
-    /// A counter of the model. A server's counterpart is a `Number`.
+    /// A counter of the model, with its class and its value. A real server returns a `Number` in its place.
     Counter(ClassId, u16),
 }
 
@@ -24,6 +27,7 @@ pub(crate) enum Answer {
         data: Option<String>,
     },
     Refused,
+    /// The server did not respond.
     Silence,
 }
 
@@ -94,6 +98,7 @@ impl Tokens {
         }
     }
 
+    /// Records that a counter corresponds to a real token, and returns whether that agrees with the order of the known pairs.
     fn bind(&mut self, model: &Value, real: &Value) -> bool {
         let (&Value::Counter(class, count), &Value::Number(token)) = (model, real) else {
             return model == real;

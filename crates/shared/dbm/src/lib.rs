@@ -1,20 +1,26 @@
-//! Zones: convex sets of clock values, as canonical difference-bound matrices (DBMs).
+//! Zones, with which a search represents infinitely many values of real-valued clocks in one state.
+//!
+//! A *clock* measures the time since it was last reset, and all clocks advance at the same rate. A *zone* is the set of clock values
+//! that satisfy bounds such as `x ≤ 5` and `x - y < 2`. It is stored as a *difference-bound matrix* (DBM), which has one upper bound
+//! for the difference of each pair of clocks. The matrix is always *canonical*: every bound is as tight as the other bounds imply, so
+//! two zones can be compared entry by entry.
 //!
 //! Clocks are numbered from 0. Row and column 0 of the matrix are the constant zero, so clock `c`
 //! is at `c + 1`. Every function is `#[inline]`, so it is optimised with the search that calls it.
 
 use std::borrow::Cow;
 
-/// An upper bound: `2c` for `< c`, and `2c + 1` for `≤ c`.
+/// An upper bound, encoded as `2c` for `< c` and as `2c + 1` for `≤ c`. A smaller number is therefore always a tighter bound.
 pub type Bound = i64;
 
 /// A value of a clock, in the caller's unit. It can be negative.
 pub type Time = i64;
 
 const UNBOUNDED: Bound = Bound::MAX;
+/// The bound `≤ 0`.
 const ZERO: Bound = 1;
 
-/// The bound on a sum.
+/// The bound on the sum of two values with the bounds `a` and `b`. It is strict if either of them is strict.
 #[inline]
 pub fn add(a: Bound, b: Bound) -> Bound {
     if a == UNBOUNDED || b == UNBOUNDED {
@@ -61,7 +67,7 @@ impl Zone {
         &self.bounds[i * self.size..][..self.size]
     }
 
-    /// The supremum of a clock.
+    /// The least upper bound of a clock's values.
     #[inline]
     pub fn latest(&self, clock: usize) -> Time {
         self.at(clock + 1, 0) >> 1
@@ -91,7 +97,8 @@ impl Zone {
         Zone::constrain(zone, clock + 1, 0, 2 * time)
     }
 
-    /// Copies a borrowed zone only if the bound cuts it.
+    /// Intersects the zone with a bound on `x_i - x_j`, and returns `None` if the result is empty. A borrowed zone is copied only if
+    /// the bound makes it smaller.
     #[inline]
     fn constrain(
         mut zone: Cow<'_, Zone>,
@@ -99,12 +106,14 @@ impl Zone {
         j: usize,
         bound: Bound,
     ) -> Option<Cow<'_, Zone>> {
+        // The new bound contradicts the opposite bound if their sum is tighter than `≤ 0`.
         if add(bound, zone.at(j, i)) < ZERO {
             return None;
         }
         if bound < zone.at(i, j) {
             let zone = zone.to_mut();
             let from_j = smallvec::SmallVec::<Bound, 24>::from(zone.row(j));
+            // Make the matrix canonical again: tighten each bound for which the path through the new bound is shorter.
             for row in zone.bounds.chunks_exact_mut(zone.size) {
                 let to_j = add(row[i], bound);
                 if to_j < row[j] {
@@ -117,7 +126,7 @@ impl Zone {
         Some(zone)
     }
 
-    /// A zone over new clocks, each a copy of an old one or 0.
+    /// Builds a zone over new clocks. `origins` has, for each new clock, the old clock that it copies, or `None` if it starts at 0.
     #[inline]
     pub fn assign(&self, origins: impl Iterator<Item = Option<usize>>) -> Zone {
         let rows =
@@ -134,8 +143,8 @@ impl Zone {
         }
     }
 
-    /// Lets any amount of time pass, while the first clocks stay within their limits. They must be
-    /// within them now.
+    /// Lets any amount of time pass, as long as each clock stays within its entry of `limits`. Clocks without an entry have no limit.
+    /// The clocks must be within their limits now.
     #[inline]
     pub fn delay(&mut self, limits: &[Option<Time>]) {
         let limited = (1..)
@@ -184,7 +193,7 @@ impl Zone {
             .all(|(own, other)| own >= other)
     }
 
-    /// The infimum of a clock, if it has one.
+    /// The greatest lower bound of a clock's values, if there is a lower bound.
     #[inline]
     pub fn earliest(&self, clock: usize) -> Option<Time> {
         let bound = self.at(0, clock + 1);

@@ -14,7 +14,7 @@ pub type Nanos = i64;
 /// The longest duration: 365 days. Sums of many such durations still fit in [`Nanos`].
 pub const MAX_DURATION: Nanos = 365 * 24 * 3600 * 1_000_000_000;
 
-/// The fix for a unit in a model that counts ticks.
+/// The suggested fix for a duration with a unit in a model that measures time in abstract ticks.
 #[must_use]
 pub fn needs_step() -> Help {
     Help::with_cause(
@@ -25,7 +25,7 @@ pub fn needs_step() -> Help {
 
 const UNITS: &str = "the units are ns, us, ms, s, m, h and d";
 
-/// Whether the text is meant as a duration: it starts like a number, contains a letter, and is no fraction.
+/// Whether the text is meant as a duration: it starts like a number, contains a letter, and is not a fraction such as `100ppm`.
 pub fn has_unit(text: &str) -> bool {
     let unsigned = text.trim().trim_start_matches('-');
     unsigned.starts_with(|c: char| c.is_ascii_digit())
@@ -50,7 +50,8 @@ pub fn parse_lenient(text: &str) -> Result<Duration, String> {
     sum(&text.replace(char::is_whitespace, ""))
 }
 
-/// Adds the terms one by one, because jiff rounds fractions, and takes them only in the last term and below a day.
+/// Parses terms such as `1m` and `30s`, and adds them. The crate jiff cannot parse the whole text, because it rounds fractions, and
+/// accepts them only in the last term and for units below a day.
 fn sum(text: &str) -> Result<Duration, String> {
     let error = |cause: &str| format!("{} {cause}", quoted(text));
     if text.starts_with('-') {
@@ -94,7 +95,7 @@ fn scale_of(fraction: &str) -> Option<u128> {
     10_u128.checked_pow(fraction.len().try_into().ok()?)
 }
 
-/// A month has 30.44 days, and a year 365.25.
+/// The length of one unit. A month has 30.44 days, and a year has 365.25 days.
 fn unit_length(unit: &str) -> Result<Duration, String> {
     let span = (SpanParser::new().parse_span(format!("1{unit}")).ok())
         .filter(|_| unit.chars().all(char::is_alphabetic))

@@ -38,6 +38,7 @@ impl Fraction {
     /// Parses `3`, `0.99`, `1e-4`, `1.5%` or `100ppm`, without a sign.
     pub fn parse(text: &str) -> Option<Fraction> {
         let text = text.trim();
+        // `shift` is the number of places by which the suffix moves the decimal point.
         let (number, shift) = match (text.strip_suffix('%'), text.strip_suffix("ppm")) {
             (Some(number), _) => (number.trim_end(), 2),
             (_, Some(number)) => (number.trim_end(), 6),
@@ -56,7 +57,7 @@ impl Fraction {
         )
     }
 
-    /// As [`Fraction::parse`], but not for a plain integer.
+    /// Like [`Fraction::parse`], but returns `None` for a plain integer.
     pub fn literal(text: &str) -> Option<Fraction> {
         Fraction::parse(text).filter(|_| !text.trim().bytes().all(|it| it.is_ascii_digit()))
     }
@@ -121,6 +122,7 @@ impl Fraction {
         percent.map_or_else(|| self.to_string(), |it| it + "%")
     }
 
+    /// The exact decimal form, if there is one with at most 18 places.
     fn decimal(self) -> Option<String> {
         let (numerator, denominator) = self.wide();
         let places = (0..=18).find(|it| 10_i128.pow(*it) % denominator == 0)?;

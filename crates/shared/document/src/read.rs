@@ -74,6 +74,7 @@ pub fn text_of(
     decode(&bytes(from, origin, what, |_| false)?, origin, what)
 }
 
+/// Reads all bytes. At the size limit, `may_be_longer` gets the bytes so far, and decides whether to read on or to fail.
 fn bytes(
     from: io::Result<impl Read>,
     origin: &str,

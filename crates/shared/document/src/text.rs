@@ -47,8 +47,8 @@ impl SourceText {
 pub struct Location {
     text: Arc<SourceText>,
     span: Range<usize>,
-    /// 0 for the model, 1 for a variant, higher for overrides. Conflicts are blamed on the highest
-    /// layer.
+    /// Which layer of configuration the text belongs to: 0 for the model, 1 for a variant of the model, and higher for overrides such
+    /// as `--set`. A conflict between settings is blamed on the highest layer.
     layer: usize,
 }
 
@@ -64,7 +64,7 @@ impl Location {
         }
     }
 
-    /// Assigns it to an override layer (see [`Location::layer`]).
+    /// Assigns the location to an override layer (see [`Location::layer`]).
     pub fn in_layer(self, layer: usize) -> Location {
         Location { layer, ..self }
     }

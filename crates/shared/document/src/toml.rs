@@ -11,7 +11,7 @@ use crate::node::{Entry, Node, Table, Value};
 use crate::text::{Location, SourceText};
 use crate::toml_tokens::{Invalid, normalised, without_lone_keys};
 
-/// More syntax errors than this probably have a common cause.
+/// If there are more syntax errors than this, they probably have a common cause.
 const MAX_RECOVERED: usize = 60;
 
 /// The tree of a whole file.
@@ -32,7 +32,7 @@ pub struct Recovered {
     pub root: Node,
     /// At most one error for each line.
     pub errors: Vec<SpecError>,
-    /// Whether the other lines mean what they should. They do not after the missing quotes of a multi-line string.
+    /// Whether the lines without errors were parsed as intended. They are not if the quotes of a multi-line string are missing.
     pub is_reliable: bool,
 }
 
@@ -41,6 +41,7 @@ pub struct Recovered {
 pub fn parse_recovering(text: &Arc<SourceText>) -> Recovered {
     let content = normalised(&text.content);
     let (spanned, mut found) = DeTable::parse_recoverable(&content);
+    // The parser stops at a key without `=`, so blank such lines and parse again.
     let repaired = (!found.is_empty()).then(|| without_lone_keys(&content));
     let spanned = repaired.as_deref().map_or(spanned, |repaired| {
         let (spanned, later) = DeTable::parse_recoverable(repaired);

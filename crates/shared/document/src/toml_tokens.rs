@@ -13,7 +13,7 @@ use crate::help::{Change, Help};
 use crate::text::{Location, SourceText};
 use crate::wording::quoted;
 
-/// The text with spaces for the no-break spaces outside strings. It has the same length, so that spans stay valid.
+/// Replaces the no-break spaces outside strings by ordinary spaces. The result has the same length in bytes, so that spans stay valid.
 pub(crate) fn normalised(written: &str) -> String {
     let mut text = written.to_string();
     for space in NO_BREAK_SPACES {
@@ -32,18 +32,20 @@ pub(crate) fn normalised(written: &str) -> String {
     normalised
 }
 
-/// The text with spaces for each line that begins with a key that no `=` follows. The parser would stop there.
+/// Blanks each line that begins with a key that no `=` follows, because the parser would stop there.
 pub(crate) fn without_lone_keys(text: &str) -> String {
     let mut repaired = text.to_string();
     let tokens: Vec<_> = tokens(text)
         .filter(|it| it.0 != TokenKind::Whitespace)
         .collect();
+    // The number of open brackets. Within a list or an inline table, a line need not have a key.
     let mut depth = 0_usize;
     for line in tokens.split(|it| matches!(it.0, TokenKind::Newline | TokenKind::Eof)) {
         let (Some(first), Some(last)) = (line.first(), line.last()) else {
             continue;
         };
         let is_header = first.0 == TokenKind::LeftSquareBracket;
+        // In a dotted key, every second token is a dot. The first such token that is not a dot should be `=`.
         let after_key = line
             .iter()
             .skip(1)
@@ -81,7 +83,7 @@ fn quotes(kind: TokenKind) -> Option<&'static str> {
     }
 }
 
-/// The [`normalised`] end of a text, from `offset`, that is not TOML.
+/// A text that is not valid TOML. `text` is the [`normalised`] part of `source` from `offset` to its end.
 pub(crate) struct Invalid<'a> {
     pub(crate) source: &'a Arc<SourceText>,
     pub(crate) offset: usize,
@@ -89,7 +91,7 @@ pub(crate) struct Invalid<'a> {
 }
 
 impl Invalid<'_> {
-    /// The first unclosed multi-line string, typographic quote, invisible character or Markdown fence.
+    /// Finds the first unclosed multi-line string, typographic quote, invisible character or Markdown fence.
     pub(crate) fn cause(&self) -> Option<SpecError> {
         let mut previous = TokenKind::Newline;
         for (kind, span) in tokens(self.text) {
@@ -98,7 +100,7 @@ impl Invalid<'_> {
                 None => None,
                 Some(quote @ ("'" | "\"")) => self.in_string(span, quote),
                 Some(quotes) if previous == TokenKind::Equals => self.in_block(span, quotes),
-                // Its opening quotes may be missing. Then code and TOML have changed places from here on.
+                // The opening quotes may be missing. In that case the lexer takes strings for TOML, and TOML for strings, from here on.
                 Some(_) => return None,
             };
             if cause.is_some() {
@@ -147,7 +149,8 @@ impl Invalid<'_> {
             .then(|| typographic(&self.character(span.start + 1 + at, last)))
     }
 
-    /// Without its closing quotes, a string runs to the end of the text or to the quotes that open the next one.
+    /// Reports a multi-line string without closing quotes. Such a string runs to the end of the text, or to the quotes that open the
+    /// next multi-line string.
     fn in_block(&self, span: Range<usize>, quotes: &str) -> Option<SpecError> {
         let start = span.start + quotes.len();
         let content = &self.text[start..span.end];

@@ -20,7 +20,7 @@ pub fn quoted(text: &str) -> String {
     format!("`{}`", truncated(&one_line, MAX_QUOTE_LEN))
 }
 
-/// "1 tick", "2 ticks", "0 processes"; of a [`grouped`] number "10,000 states".
+/// A number with its noun in the singular or plural: "1 tick", "0 processes", or "10,000 states" for a [`grouped`] number.
 pub fn counted(number: impl ToString, noun: &str) -> String {
     let number = number.to_string();
     let plural = match number.as_str() {
@@ -73,14 +73,14 @@ pub fn nearest<S: AsRef<str>>(word: &str, candidates: impl IntoIterator<Item = S
     nearest_of(word, &mut candidates.into_iter())
 }
 
-/// Compiled once for all types of iterators.
+/// The body of `nearest`. It takes a trait object, so that it is compiled once for all types of iterators.
 fn nearest_of<S: AsRef<str>>(word: &str, candidates: &mut dyn Iterator<Item = S>) -> Option<S> {
     let length = word.chars().count();
     if length > MAX_QUOTE_LEN {
         return None;
     }
     let word = word.to_lowercase();
-    // A third of the word may be wrong, but not all of a short one.
+    // A third of the word may be wrong, but never all of a short word.
     let max = (length / 3).max(1).min(length.saturating_sub(1));
     candidates
         .map(|candidate| {

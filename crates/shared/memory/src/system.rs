@@ -10,7 +10,7 @@ use std::path::Path;
 /// Bytes kept free for rebuilding counterexamples and reporting.
 const RESERVE: usize = 64 << 20;
 
-/// Tables double when full, so resident size divided by this may be needed between two checks.
+/// Hash tables double when they are full, so the resident size divided by this number may be needed between two checks of the memory.
 const HEADROOM_DIVISOR: usize = 4;
 
 /// Resident set size in bytes, if the system reports it.
@@ -54,7 +54,8 @@ fn is_granted(bytes: usize) -> bool {
     black_box(&mut probe).try_reserve_exact(bytes).is_ok()
 }
 
-/// Free memory of the machine and cgroups. With overcommit, a successful allocation proves nothing.
+/// The free memory of the machine and the cgroups, in bytes. This is needed because, with overcommit, a successful allocation proves
+/// nothing.
 #[must_use]
 pub fn available() -> Option<usize> {
     let machine = fs::read_to_string("/proc/meminfo").ok();
@@ -77,6 +78,7 @@ struct Hierarchy {
     shared: &'static str,
 }
 
+/// Version 1 of cgroups, and then version 2.
 const HIERARCHIES: [Hierarchy; 2] = [
     Hierarchy {
         controller: "memory",

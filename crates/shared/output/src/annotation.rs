@@ -1,4 +1,7 @@
 //! Writes one GitHub Actions annotation, for any command.
+//!
+//! An *annotation* is a message that GitHub shows at a line of a file. A program creates it by printing a *workflow command*, a line
+//! such as `::error file=a.toml,line=1,col=1,title=T::message`.
 
 use std::path::{Component, Path, PathBuf};
 
@@ -69,7 +72,8 @@ impl<'a> Annotation<'a> {
     }
 }
 
-/// `name` is `error`, `warning` or `notice`. An option or a built-in model is not a file, and gets no place.
+/// Formats a workflow command. `name` is `error`, `warning` or `notice`. If the origin is an option or a built-in model, and so not a
+/// file, the command has no file, line or column.
 pub fn workflow_command(
     name: &str,
     (origin, line, column): (&str, usize, usize),

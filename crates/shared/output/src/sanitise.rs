@@ -144,7 +144,7 @@ impl Filter {
     }
 }
 
-/// The leading characters that need no closer look: an indentation, or printable ASCII within a line.
+/// The leading characters that are certainly safe: an indentation, or printable ASCII within a line.
 fn harmless_start(text: &str, mid_line: bool) -> &str {
     let is_harmless = |it: &u8| *it == b' ' || mid_line && it.is_ascii_graphic() && *it != b'[';
     &text[..text.bytes().take_while(is_harmless).count()]
@@ -166,7 +166,8 @@ fn is_control(text: &str) -> bool {
     !text.starts_with(['\n', '\t']) && !text.starts_with("\r\n") && text.starts_with(is_harmful)
 }
 
-/// Promela's `:: ` is not a command, because a space follows the colons.
+/// Whether a line starts like a GitHub workflow command. `:: `, with which lines of the language Promela begin, is not a command,
+/// because a space follows the colons.
 fn begins_command(line: &str) -> bool {
     line.strip_prefix("::")
         .is_some_and(|name| !name.is_empty() && !name.starts_with([' ', '\n']))

@@ -73,7 +73,7 @@ pub fn fitted(text: &Sanitised, columns: usize) -> Sanitised {
     Sanitised::ours(&result.join("\n"))
 }
 
-/// Whether it is a line of code that a diagnostic quotes, or has marks for it beyond the edge.
+/// Whether the line must not be folded: it is code that a diagnostic quotes, or it has `^` marks for that code beyond the right edge.
 fn must_stay_aligned(line: &str, columns: usize) -> bool {
     let Some((gutter, _)) = line.split_once('|') else {
         return false;
@@ -91,7 +91,8 @@ fn command_start(line: &str) -> Option<usize> {
     (label.is_empty() || label.ends_with("  ") || label.ends_with(": ")).then_some(start)
 }
 
-/// With the line continuations of a POSIX shell. The shells of Windows do not agree on one, so the line stays whole there.
+/// Folds a command with the line continuations of a POSIX shell. The shells of Windows do not agree on a continuation character, so the
+/// line stays whole there.
 fn folded_command(line: &str, start: usize, columns: usize) -> String {
     if cfg!(windows) {
         return line.to_owned();
@@ -99,6 +100,7 @@ fn folded_command(line: &str, start: usize, columns: usize) -> String {
     let indent = 2 + display_width(&line[..start]).min(columns / 4);
     let (mut pieces, mut from) = (Vec::new(), 0);
     let (mut quote, mut is_escaped) = (None, false);
+    // Split at the spaces outside quotes, but keep each option together with its value.
     for (at, character) in line.char_indices().skip_while(|it| it.0 < start) {
         match (character, quote) {
             _ if is_escaped => is_escaped = false,
@@ -121,7 +123,7 @@ fn folded_command(line: &str, start: usize, columns: usize) -> String {
     folded(pieces.into_iter(), indent, columns - 2, " \\\n")
 }
 
-/// Each piece includes the space after it. One that fits on no line stays where it is.
+/// Fills lines with pieces of text. Each piece includes the space after it. A piece that fits on no line stays where it is.
 fn folded<'a>(
     pieces: impl Iterator<Item = &'a str>,
     indent: usize,
@@ -141,7 +143,7 @@ fn folded<'a>(
     text
 }
 
-/// The start of a row's last column, or else a little more than the line's own indentation.
+/// The indentation for the rest of a folded line: the start of a table row's last column, or else the line's own indentation plus 2.
 fn hanging_indent(line: &str, columns: usize) -> usize {
     let own = line.len() - line.trim_start().len();
     let gaps = line.rmatch_indices("  ").filter(|it| it.0 > own);
@@ -149,7 +151,7 @@ fn hanging_indent(line: &str, columns: usize) -> usize {
     starts.find(|it| *it <= columns / 2).unwrap_or(own + 2)
 }
 
-/// Whether `next` is the rest of a paragraph that was wrapped at [`WIDTH`], as those of the harness always are.
+/// Whether `next` continues a paragraph that was wrapped at [`WIDTH`], as the paragraphs in the reports of `test` always are.
 fn continues(line: &str, next: &str, indent: usize) -> bool {
     let (length, text) = (display_width(line), next.trim_start());
     let word = text.split(' ').next().unwrap_or_default();

@@ -1,4 +1,5 @@
-//! The files of stateright's page. They are private to its server, so they are fetched from one that has no model.
+//! The HTML, scripts and style sheet of the Explorer, the web page of the model checker stateright. The crate keeps these files private
+//! to its server, so this module starts that server with an empty model, and downloads the files from it.
 
 use std::io::{self, ErrorKind, Write};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
@@ -8,6 +9,7 @@ use std::time::Duration;
 
 use stateright::{Model, Property};
 
+/// The path and the content type of each file.
 const FILES: [(&str, &str); 4] = [
     ("/", "text/html; charset=utf-8"),
     ("/app.css", "text/css; charset=utf-8"),
@@ -23,9 +25,9 @@ pub struct Page(Vec<File>);
 #[derive(Debug)]
 pub struct File {
     path: &'static str,
-    /// stateright sends none.
+    /// The value for the header `Content-Type`, which stateright's own server does not send.
     pub content_type: &'static str,
-    /// As stateright has served it.
+    /// The content of the file, as stateright has served it.
     pub text: String,
 }
 
@@ -39,7 +41,7 @@ impl Page {
 }
 
 /// The first call starts stateright's server on a free loopback port, where it stays until the process ends.
-/// That server prefers files in `./ui` to its built-in ones.
+/// That server prefers files in `./ui` to its built-in files.
 ///
 /// # Errors
 /// If no loopback port or thread is available.
@@ -91,7 +93,7 @@ pub(crate) fn get(address: SocketAddr, path: &str) -> io::Result<String> {
     Ok(body.to_owned())
 }
 
-/// Has no state to show or to search.
+/// A model without any state to show or to search.
 struct Empty;
 
 impl Model for Empty {

@@ -1,5 +1,8 @@
 //! Drivers map a model's operations to real requests. They see neither the schedule nor the model's answers.
 //!
+//! A replay executes a path of a model on real servers, to test whether the model describes them correctly. A *tick* is the model's
+//! unit of time. A *service* is a kind of server in the model, such as the lock service or the data store.
+//!
 //! To add a system, add a file here and list it in `SYSTEMS`. Its `Mapping` names the operations and faults that it
 //! supports; anything else on a path is reported before a server starts. Its `Driver` starts the server, turns each
 //! operation into requests, and reads the lock's state.
@@ -53,7 +56,7 @@ static SYSTEMS: [System; 5] = [
 /// The drivers for one model.
 pub(crate) struct System {
     model: &'static str,
-    /// The default length of a tick.
+    /// The default length of a tick, in milliseconds of real time.
     pub(crate) tick_ms: u64,
     pub(crate) services: &'static [Mapping],
 }
@@ -74,9 +77,10 @@ pub(crate) struct Mapping {
     pub(crate) service: &'static str,
     pub(crate) operations: &'static [&'static str],
     pub(crate) faults: &'static [&'static str],
-    /// The rule that ends the lease of the client it binds, or else of the holder.
+    /// The name of the model's rule that ends a lease. The lease is that of the client which the rule names, or else that of the
+    /// holder.
     pub(crate) expiry: Option<&'static str>,
-    /// The variable that corresponds to [`Snapshot::owners`].
+    /// The model's variable that corresponds to [`Snapshot::owners`].
     pub(crate) owners: Option<&'static str>,
     pub(crate) start: fn(&Config) -> Result<Box<dyn Driver>>,
 }

@@ -1,4 +1,7 @@
-//! A Redis lock server, alone or as a member of Redlock.
+//! The driver that replays a model's lock operations on a real Redis server, which is either alone or one member of Redlock.
+//!
+//! A *tick* is the model's unit of time. The *transcript* is the printed list of requests and replies. A *fenced* lock also increments
+//! a counter when it is acquired, and returns the counter as a fencing token.
 
 use fencepost_harness::server::{self, Server, free_ports};
 use redis::{Client, Connection, RedisError};
@@ -14,6 +17,7 @@ pub(super) const SINGLE: Mapping = Mapping {
     faults: &[],
     expiry: None,
     owners: Some("owner"),
+    // A single server has no faults, so its restart delay is 0.
     start: |config| Lock::start(config, config.get("compare")?, 0),
 };
 
@@ -25,6 +29,7 @@ pub(super) const REDLOCK: Mapping = Mapping {
         } else {
             0
         };
+        // Redlock always compares the owner's value before it deletes the key.
         Lock::start(config, true, restart_delay)
     },
     ..SINGLE
@@ -40,7 +45,7 @@ const DELETE_IF_EQUAL: Lua = Lua {
     source: "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1])",
 };
 
-/// A script that returns nil to refuse. The transcript shows its name.
+/// A Lua script that returns nil to reject a request. The transcript shows its name.
 pub(super) struct Lua {
     pub(super) name: &'static str,
     pub(super) source: &'static str,
@@ -113,6 +118,7 @@ struct Lock {
     compares_on_delete: bool,
     /// How many ticks the operator keeps a crashed server down.
     restart_delay: u32,
+    /// The tick at which a stopped server starts again. It is `u32::MAX` after a crash without a restart.
     down_until: Option<u32>,
 }
 
@@ -177,6 +183,7 @@ impl Driver for Lock {
     fn call(&mut self, request: &Request, context: &mut Context) -> Result<Answer> {
         self.restart_if_due(context)?;
         match self.execute(request, context) {
+            // A failed request to a stopped server is the model's missing response.
             Err(Error::Inconclusive(_)) if self.down_until.is_some() => Ok(Answer::Silence),
             answer => answer,
         }

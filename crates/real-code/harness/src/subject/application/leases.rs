@@ -1,4 +1,10 @@
-//! Finds a key that a copy has lost during its work, and one that it has left behind.
+//! Explains a failure of an application by its lock: finds a key that a copy has lost during its work, or a key that it has left
+//! behind.
+//!
+//! A *copy* is one running instance of the application under test, and a *lone* copy runs without the other copies. The other copies
+//! are its *rivals*. A *claim* is a write that may require its key to be free, such as `SET NX`. An *exchange* is a request with its
+//! reply. The *pattern* of a request is the part of its text that it shares with its repetitions. A `Fact` is one observation for the
+//! report, with a sentence and a remark for the timeline.
 
 use std::collections::BTreeSet;
 
@@ -18,10 +24,10 @@ const CONDITIONS: [&str; 8] = [
     "NX", "SETNX", "HSETNX", "EVAL", "EVALSHA", "FCALL", "CREATE", "TXN",
 ];
 
-/// The key that has expired before step `harm`, under a copy that a fault has struck or that is still at work.
+/// Finds a key that has expired before the step with the index `harm`, while its holder was affected by a fault or was still working.
 ///
-/// The `usual` keys expire in passing runs too, so they count only if a rival then writes them.
-/// Also returns whether it is a lease, which a rival has claimed. A heartbeat or a cached value is none.
+/// The `usual` keys expire in passing runs too, so they count only if a rival then writes them. The flag in the result says whether the
+/// key is a lease, which means that a rival has claimed it. A heartbeat or a cached value is not a lease.
 pub(super) fn expired(
     record: &Record,
     writes: &[Write],
@@ -29,6 +35,7 @@ pub(super) fn expired(
     harm: usize,
 ) -> Option<(Fact, bool)> {
     let writes = &writes[..writes.partition_point(|it| it.position() <= harm)];
+    // If an expiry matters, returns whether its key is usual, the key's last writer, and the rival's write that follows.
     let candidate = |expiry: &Expiry| {
         let (before, after) = writes.split_at(writes.partition_point(|it| it.point.at < expiry.at));
         let is_of_key = |it: &&Write| it.names(expiry.node, &expiry.key);
@@ -41,6 +48,7 @@ pub(super) fn expired(
         let is_struck = record
             .faults()
             .any(|it| it.from < expiry.at && holder.is_none_or(|holder| holder == it.fault.worker));
+        // The holder is still working if its next write is to another key.
         let is_at_work = after
             .iter()
             .find(|it| Some(it.point.worker) == holder)
@@ -56,6 +64,7 @@ pub(super) fn expired(
     let (expiry, (_, holder, rival)) = earlier
         .filter_map(|it| Some((it, candidate(it)?)))
         .min_by_key(|(_, (is_usual, holder, rival))| {
+            // Prefer a key that a rival has claimed, then an unusual key, then a key that a rival has written, then a known holder.
             (
                 !rival.is_some_and(is_claim),
                 *is_usual,
@@ -94,9 +103,9 @@ fn is_claim(write: &Write) -> bool {
     text.split(' ').any(|it| CONDITIONS.contains(&it))
 }
 
-/// The lock that a copy has taken before an error in its work, if the copy lives on, and nobody gets that lock again.
+/// Finds a lock that a copy has taken before an error in its work, if the copy keeps running and nobody gets that lock again.
 ///
-/// The acquisition is its last request with a `usual` reply that a rival repeats in vain.
+/// The acquisition is taken to be the copy's last request that got a `usual` reply, and that a rival repeats without success.
 pub(super) fn kept_after_error(record: &Record, usual: &BTreeSet<String>) -> Option<Fact> {
     let error = record.faults().next_back()?;
     let Fault {
@@ -152,7 +161,7 @@ pub(super) fn kept_after_error(record: &Record, usual: &BTreeSet<String>) -> Opt
     })
 }
 
-/// A write from before a fault that no copy ever changes, while requests for its data keep getting a reply that is not `usual`.
+/// Finds a write from before a fault that no copy ever changes, while requests for its data keep getting a reply that is not `usual`.
 pub(super) fn left_behind<'a>(
     record: &Record,
     writes: &'a [Write],
@@ -180,9 +189,10 @@ pub(super) fn left_behind<'a>(
     })
 }
 
-/// Whether it is a Redis command that takes a free key for ever.
+/// Whether the write is a Redis command that takes a free key without an expiry.
 pub(super) fn claims_without_expiry(write: &Write) -> bool {
     let text = write.access.text.to_uppercase();
+    // The options follow the first three words, `SET key value`.
     let has_option = |name| text.split(' ').skip(3).any(|it| it == name);
     text.starts_with("SETNX ")
         || text.starts_with("SET ")

@@ -1,4 +1,9 @@
-//! Finds the earlier request at which the harm of a differing write began.
+//! Finds the earlier request at which a failure of an application began, given a write by which the failing run differs from passing
+//! runs.
+//!
+//! A *copy* is one running instance of the application under test, and a *lone* copy runs without the other copies. The *kind* of a
+//! write is its server and its text without numbers and identifiers. A `Fact` is one observation for the report, with a sentence and a
+//! remark for the timeline.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -13,7 +18,7 @@ const MOST_QUOTED: usize = 3;
 /// A shorter word with a digit may be there by chance.
 const SHORTEST_IDENTIFIER: usize = 8;
 
-/// The write that starts a job again, if the job's identifier is in a `repeated` write.
+/// Finds the write that starts a job for the second time, if the `repeated` write contains the job's identifier.
 pub(super) fn second_start(all: &[Write], repeated: &Write) -> Option<Fact> {
     let words = repeated
         .access
@@ -43,7 +48,8 @@ pub(super) fn second_start(all: &[Write], repeated: &Write) -> Option<Fact> {
     })
 }
 
-/// Without any fault, the request that both copies sent last before they began to work on the same data.
+/// In a run without faults, finds the request that both copies sent last before they began to work on the same `data`. That request was
+/// probably meant to exclude the other copy. `steps` has one request of each copy's work.
 pub(super) fn shared_claim(
     record: &Record,
     data: &Targets,
@@ -72,7 +78,7 @@ pub(super) fn shared_claim(
         })
 }
 
-/// The writes whose kind is not `usual`, in the first request since the fault that has any.
+/// Describes the writes whose kind is not `usual`, in the first request since the fault that has such writes.
 pub(super) fn unusual(record: &Record, all: &[Write], usual: &BTreeSet<WriteKind>) -> Option<Fact> {
     let fault = record.applied.first().map(|it| it.from).unwrap_or_default();
     let (before, after) = all.split_at(all.partition_point(|it| it.point.at < fault));

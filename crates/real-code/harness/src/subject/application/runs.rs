@@ -1,4 +1,9 @@
 //! Runs the set-up command, the copies and the checks in turn, all through the proxy.
+//!
+//! A *copy* is one running instance of the application under test, and a *lone* copy runs without the other copies. A *check* is the
+//! user's query or command that examines the data after a run. A *schedule* says which work and which faults one run has. A *lane* is
+//! the set of servers and processes that one thread of the test uses. The *record* is the log of everything that has happened in a run.
+//! The *baseline* has the times that were measured in runs without faults.
 
 use super::checks::{CheckResult, refusals};
 use super::comparison::Harm;
@@ -35,7 +40,7 @@ impl ApplicationTest {
         }
     }
 
-    /// For a run without faults that is as long as one with a pause.
+    /// The timing of a run without faults that lasts as long as a run with a pause.
     pub(super) fn longest_timing(&self, end: Option<Millis>) -> Timing {
         Timing {
             recovery: self.baseline.pause + self.baseline.recovery,
@@ -43,7 +48,7 @@ impl ApplicationTest {
         }
     }
 
-    /// Runs the set-up command on empty servers, and then the copies.
+    /// Runs the set-up command on empty servers, and then the copies. If `alone` is set, only that copy runs.
     pub(super) fn run_copies(
         &self,
         lane: &mut Lane,
@@ -96,7 +101,8 @@ impl ApplicationTest {
                 message: format!("expected {}, but saw {seen}", result.check.expected()),
                 steps: diagnosis::busy_steps(record, baseline),
             };
-            // An exit code is the same for too little work and too much.
+            // Whether the check sees the same as before any copy ran. Only output can show that, because an exit code is the same for
+            // too little work and for too much.
             let is_untouched = result.check.expect.is_some()
                 && baseline.failing_at_first.get(result.check) == Some(&seen);
             let harm = Harm {
@@ -129,6 +135,7 @@ impl ApplicationTest {
         let marked = remarks.fold(violation.steps, |steps, it| steps.max(it.0));
         let time = example.steps[..marked].last().map(|it| it.time);
         let kept = example.steps.partition_point(|it| Some(it.time) <= time);
+        // Shorten only if at least one step is kept and at least two are dropped, and the user has not asked for this schedule.
         if let ([.., last], [_, .., end]) = example.steps.split_at(kept)
             && self.options.schedule.is_none()
         {

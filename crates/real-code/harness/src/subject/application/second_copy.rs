@@ -3,6 +3,11 @@
 //! The copies share a machine, so a port or a lock on a file can shut one out, and hide a bug that several machines would
 //! have. Copy A is therefore frozen at each of its requests, with all that it holds on this machine. Each further copy gets
 //! servers of its own, must come to send that request too, and is frozen there in turn.
+//!
+//! A *copy* is one running instance of the application under test, and a *lone* copy runs without the other copies. To *freeze* a copy
+//! is to stop advancing its run, while its process stays alive. A *lane* is the set of servers and processes that one thread of the
+//! test uses. Its *spares* are further lanes with their own servers. The *pattern* of a request is the part of its text that it shares
+//! with its repetitions.
 
 use super::ApplicationTest;
 use super::driver::Copies;
@@ -21,8 +26,8 @@ use crate::runner::worker::shortened;
 use crate::schedule::Schedule;
 use crate::time::Millis;
 
-/// What corresponds to a request of A in the lone run of another copy. If that has none like it, perhaps because the request
-/// names the copy, any of its requests may.
+/// The requests in the lone run of another copy that correspond to a request of A. If that run has no request with the same pattern,
+/// perhaps because the request contains the copy's name, any of its requests may correspond.
 fn counterparts<'a>(request: &Exchange, lone: &'a Record, work: Millis) -> Vec<&'a Exchange> {
     let exchanges = lone.exchanges.iter();
     match request.most_alike(exchanges.filter(|it| it.pattern == request.pattern)) {
@@ -31,7 +36,7 @@ fn counterparts<'a>(request: &Exchange, lone: &'a Record, work: Millis) -> Vec<&
     }
 }
 
-/// The distinct requests of A, from a lone run of each copy.
+/// Lists the distinct requests of A, each with what the other copies must send. `records` has a lone run of each copy.
 pub(super) fn lone_requests(
     test: &ApplicationTest,
     lane: &mut Lane,
@@ -77,7 +82,7 @@ pub(super) fn require(
     pool: &mut Pool<'_>,
     requests: &[LoneRequest],
 ) -> Result<()> {
-    // In one job, because the lanes would compete for the same port or file.
+    // This is a single job, because parallel lanes would compete for the same port or file.
     pool.map(test, vec![requests.to_vec()], |test, lane, requests| {
         lane.news
             .begin("checking that the copies can work side by side");
@@ -97,6 +102,7 @@ fn first_missing<'a>(
     expected.iter().find(|it| !it.is_in(record))
 }
 
+/// Freezes A at `request`, and fails unless each further copy then gets as far on a spare lane.
 fn compare(
     test: &ApplicationTest,
     lane: &mut Lane,
@@ -105,7 +111,7 @@ fn compare(
 ) -> Result<()> {
     let (number, schedule) = (request.number, Schedule::of_copies(1 + spares.len()));
     let driver = |end| Copies::new(test, test.longest_timing(end));
-    // All come first, because `setup` may remove a lock file.
+    // Set up all lanes before any copy starts, because `setup` may remove a lock file.
     for spare in spares.iter_mut() {
         test.set_up(spare)?;
     }

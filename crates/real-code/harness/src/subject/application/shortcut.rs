@@ -1,4 +1,8 @@
-//! Decides whether the runs of an application may leave out what [earlier runs](super::earlier_runs) have shown, and runs them so.
+//! Decides whether the runs of an application may skip what [earlier runs](super::earlier_runs) have shown, and runs them in that way.
+//!
+//! This *shortcut* applies when a run reaches the same data and files as an earlier passing run, and so would continue in the same way.
+//! A *copy* is one running instance of the application under test, and a *lone* copy runs without the other copies. A *check* is the
+//! user's query or command that examines the data after a run. A *traced* run logs which files its processes use.
 //!
 //! A [state](super::state) leaves out the files outside the test. One traced run therefore shows whether the copies or the checks
 //! write such files, and which of them they look at.
@@ -23,8 +27,8 @@ use crate::runner::subject::Subject;
 use crate::runner::trial::Trial;
 use crate::schedule::Schedule;
 
-/// The traced run takes as long as several schedules. It waits until so many have run and so many are left, so that it slows
-/// down neither the first failure nor a short search.
+/// The traced run takes as long as several schedules. It is done only when this many schedules have run and this many are left, so that
+/// it slows down neither the first failure nor a short search.
 const FEWEST_SCHEDULES: usize = 16;
 
 #[derive(Clone)]
@@ -35,7 +39,7 @@ pub(super) enum Shortcut {
 }
 
 impl Shortcut {
-    /// A daemon has state in its memory at all times.
+    /// Rules the shortcut out unless each copy exits when it runs alone, because a daemon has state in its memory at all times.
     pub(super) fn for_lone_runs(records: &[Record]) -> Shortcut {
         if records.iter().all(|it| !it.exits.is_empty()) {
             Shortcut::Undecided
@@ -93,6 +97,7 @@ impl ApplicationTest {
         }
         let earlier = Arc::default();
         self.set_up(lane)?;
+        // The flag is `can_shorten`. This call only tests whether the servers' data can be observed.
         if Observer::new(lane, &earlier, false)?.is_none() {
             return Ok(None);
         }
@@ -102,7 +107,7 @@ impl ApplicationTest {
         lane.keep_workers(0);
         match uses {
             Err(Error::Interrupted) => Err(Error::Interrupted),
-            // The program has run without the tracer before, and will do so again.
+            // Other errors only rule out the shortcut. The program has run without the tracer before, and will do so again.
             uses => Ok(uses.ok().flatten().and_then(|it| Inputs::of(it, lane))),
         }
     }
@@ -145,7 +150,8 @@ impl ApplicationTest {
         Run::start(driver, lane, schedule, None)?.finish()
     }
 
-    /// Runs a schedule, and judges its checks and its copies. Only a run that passes can be shortened.
+    /// Runs a schedule, and judges its checks and its copies. Only a run that passes can be shortened, so a shortened run that fails is
+    /// repeated in full, with `can_shorten` set to false.
     pub(super) fn run_trial(
         &self,
         lane: &mut Lane,

@@ -1,4 +1,7 @@
 //! Observes the data and the files that a run has at one moment, so that it can be compared with other runs.
+//!
+//! A *digest* is a hash. A *node* is a server. A *lane* is the set of servers and processes that one thread of the test uses. The
+//! *inputs* are the files outside the test that the application or its checks look at.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};

@@ -1,9 +1,13 @@
 //! Recognises a copy that exits with an error only because a rival has the lock, as `flock -n` does.
+//!
+//! Such an exit is intended, and so is not a failure. The recognition is a heuristic, based on the words in requests and error
+//! messages. A *copy* is one running instance of the application under test, and a *lone* copy runs without the other copies. The other
+//! copies are its *rivals*. An *exchange* is a request with its reply.
 
 use super::ApplicationTest;
 use crate::runner::record::{ErrorSource, Exchange, Exit, Record};
 
-/// The frames of an uncaught error in Python, Go, Rust, Java or Node, and Ruby. Only the end of the output is known.
+/// Text that marks a stack frame of an uncaught error in Python, Go, Rust, Java or Node, and Ruby. Only the end of the output is known.
 const STACK_TRACES: [&str; 5] = ["  File \"", " +0x", " panicked at ", "  at ", ":in '"];
 /// The words of an error which says that the lock is taken.
 const BUSY_WORDS: [&str; 7] = [
@@ -69,7 +73,7 @@ fn is_same_request(one: &Exchange, other: &Exchange) -> bool {
 }
 
 impl ApplicationTest {
-    /// Whether the process has done nothing but ask for the lock in vain, and has then ended without a crash.
+    /// Whether the process has done nothing but ask for the lock without success, and has then ended without a crash.
     pub(super) fn has_found_lock_taken(&self, record: &Record, exit: &Exit) -> bool {
         let mut exits = record.exits.iter();
         let previous = exits.rfind(|it| it.copy == exit.copy && it.at < exit.at);
@@ -90,7 +94,7 @@ impl ApplicationTest {
             .iter()
             .map(exchange)
             .any(|it| it.is_write && self.checked.has_any_of(it) && !is_same_request(it, rejected));
-        // It may still read the lock's owner or end its transaction.
+        // After the rejection, the process may still read the lock's owner or end its transaction, but only immediately.
         let has_gone_on = own[position + 1..].iter().any(|index| {
             exchange(index).point.at.time > rejected.point.at.time
                 || is_same_request(exchange(index), rejected)
@@ -99,7 +103,7 @@ impl ApplicationTest {
         !(is_crash(exit) || has_worked || has_gone_on)
     }
 
-    /// Whether a request for a lock has got another answer than that of a lone copy, after a rival has taken the lock.
+    /// Whether a request for a lock has got a different reply than a lone copy gets, after a rival has taken the lock.
     fn is_rejected_lock(&self, record: &Record, index: usize) -> bool {
         let (earlier, request) = (&record.exchanges[..index], &record.exchanges[index]);
         let is_granted = |it: &Exchange| is_same_request(it, request) && self.passing.is_usual(it);

@@ -1,5 +1,9 @@
 //! Learns which requests a copy of an application keeps sending when it runs alone and its work is done, and finds where a copy deviates
 //! from that behaviour.
+//!
+//! A *copy* is one running instance of the application under test, and a *lone* copy runs without the other copies. An *operation* is a
+//! server together with the name or the general form of a request, by which repetitions are recognised. A request is *open* if it is a
+//! subscription, or still waits for its reply. An *exchange* is a request with its reply.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
@@ -19,11 +23,11 @@ pub(super) struct UsualRequest {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Usual {
     pub(super) requests: BTreeMap<Operation, UsualRequest>,
-    /// A job may exit with an error if there is nothing to do.
+    /// The exit codes that lone copies have, and 0. A job may exit with an error if there is nothing to do.
     exit_codes: BTreeSet<Option<i32>>,
 }
 
-/// The requests of a copy that are in effect.
+/// The open requests of a copy.
 pub(super) fn open_exchanges(record: &Record, copy: usize) -> impl Iterator<Item = &Exchange> {
     let open = record
         .open_requests
@@ -71,6 +75,7 @@ fn usual_requests(record: &Record, work: Millis) -> BTreeMap<Operation, UsualReq
     requests
 }
 
+/// The interval with a tolerance of a quarter, for programs that do not poll at exactly regular times.
 fn with_jitter(interval: Millis) -> Millis {
     interval + interval / 4
 }

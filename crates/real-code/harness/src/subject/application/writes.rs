@@ -1,4 +1,8 @@
 //! The writes of a run that took effect, and the keys and tables that a check reads.
+//!
+//! A *check* is the user's query or command that examines the data after a run. The keys and tables that a request names are its
+//! *targets*. An *exchange* is a request with its reply, and an *access* is one command or statement of that request. The *pattern* of
+//! a request is the part of its text that it shares with its repetitions. A *node* is a server.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -12,7 +16,7 @@ use crate::server::codec::text::{shortened_request, without_identifiers};
 
 const LONGEST_WRITE: usize = 100;
 
-/// A server and a pattern, without numbers and random identifiers.
+/// The node of a write, and its pattern without numbers and random identifiers.
 pub(super) type WriteKind = (usize, String);
 
 #[derive(Clone, Debug)]
@@ -27,7 +31,7 @@ impl Write {
         self.point.node == node && self.access.targets.contains(key)
     }
 
-    /// The number of steps up to it, with its own.
+    /// The number of steps in the run up to and including this write.
     pub(super) fn position(&self) -> usize {
         self.point.at.step + 1
     }
@@ -49,11 +53,12 @@ pub(super) fn quoted(text: &str) -> String {
     format!("`{}`", unquoted.unwrap_or(&text))
 }
 
+/// Names a request in a report, as in `A's #3`.
 pub(super) fn place(point: FaultPoint) -> String {
     format!("{}'s #{}", worker_name(point.worker), point.request)
 }
 
-/// False if the server has refused it, or its transaction has not committed.
+/// Whether the exchange with this index took effect. It did not if the server rejected it, or its transaction has not committed.
 fn has_effect(record: &Record, index: usize) -> bool {
     let write = &record.exchanges[index];
     let was_in_transaction = || {
@@ -61,6 +66,7 @@ fn has_effect(record: &Record, index: usize) -> bool {
         let previous = earlier.rfind(|it| it.connection == write.connection);
         previous.is_some_and(|it| it.is_in_transaction == Some(true))
     };
+    // `is_in_transaction` is `None` if the reply came later, and `operations` is empty if the reply was an error.
     if write.is_in_transaction.is_none() && write.completion != Some(Completion::Done)
         || write.operations.is_empty()
     {
@@ -73,6 +79,7 @@ fn has_effect(record: &Record, index: usize) -> bool {
         it.is_in_transaction
             .map_or(it.accesses.iter().all(|it| !it.can_write), |it| !it)
     };
+    // Within a transaction, the request that ends the transaction must neither fail nor roll back.
     !write.is_in_transaction.unwrap_or_else(was_in_transaction)
         || later.find(is_end).is_some_and(|it| {
             !it.operations.is_empty() && it.completion != Some(Completion::RolledBack)
@@ -93,7 +100,7 @@ pub(super) fn writes(record: &Record) -> Vec<Write> {
     writes.collect()
 }
 
-/// Some keys and tables, by server. A server without any stands for all of its data.
+/// A set of keys and tables for each node. An empty set stands for all data of that node.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Targets(BTreeMap<usize, BTreeSet<String>>);
 
@@ -148,7 +155,7 @@ impl Targets {
             .any(|it| self.has(exchange.point.node, it))
     }
 
-    /// Whether they were named, and do not just belong to a server.
+    /// Whether one of the write's targets is listed by name. An empty set, which stands for a whole server, does not count.
     pub(super) fn names(&self, write: &Write) -> bool {
         !write.access.targets.is_empty()
             && self

@@ -1,7 +1,12 @@
-//! The schedule without faults in which each worker uses its lock object a second time.
+//! Plans and judges the schedule without faults in which each worker uses its lock object a second time.
 //!
-//! A worker may be written for one round, so whatever only the second shows is a finding of its own, which can be
-//! accepted.
+//! A *worker* is a process that uses the lock library under test. A *round* is one acquisition of the lock, the work and the release. A
+//! *hold* is the time between a worker's output lines `hold` and `drop`, in which the worker believes that it holds the lock. A
+//! *support file* is the code from `fencepost new` that runs a worker's rounds and reports its exceptions. A *defect* is a known kind
+//! of bug, which has a name.
+//!
+//! A worker may be written for only one round. Whatever only the second round shows is therefore reported as a separate defect,
+//! `failed-reuse`, which the user can accept.
 
 use fencepost_document::collections::IntoTree;
 
@@ -33,7 +38,8 @@ pub(super) fn schedule(options: &Options) -> Option<Schedule> {
     })
 }
 
-/// Without a support file that reports errors, a worker may ignore `FENCEPOST_ROUNDS`.
+/// Whether the workers have attempted a second round. Without a support file that reports errors, a worker may ignore
+/// `FENCEPOST_ROUNDS`.
 pub(super) fn was_begun(record: &Record) -> bool {
     let mut workers = record.workers.iter().enumerate();
     record.breach.is_some()
@@ -46,8 +52,9 @@ pub(super) fn was_begun(record: &Record) -> bool {
 
 /// Replaces the violations that a single round does not have by `failed-reuse`.
 pub(super) fn judge(workers: &Workers, lane: &mut Lane, mut outcome: Outcome) -> Result<Outcome> {
+    // A run that ends early, for example at its limit of steps, is judged here as a failure of the second round.
     let is_restless = outcome.record.early_end.take().is_some();
-    // The measurements are those of one round.
+    // Discard the measurements, because the report's measurements are about a single round.
     outcome.observations = Observations {
         ambiguities: outcome.observations.ambiguities,
         without_rival: outcome.observations.without_rival,
@@ -62,7 +69,7 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, mut outcome: Outcome) ->
     let mut once = outcome.trial.schedule.clone();
     once.added_round = None;
     let once = workers.examine(lane, Trial::of(once))?;
-    // An error that means "taken" would also have met the waiter of a single round.
+    // An error that means "the lock is taken" would also have been raised for the waiter in a single round.
     let ambiguities = &once.observations.ambiguities;
     let undeclared = undeclared.filter(|_| !ambiguities.contains_key(&Ambiguity::UndeclaredError));
     if undeclared.is_some() {
@@ -88,7 +95,8 @@ pub(super) fn judge(workers: &Workers, lane: &mut Lane, mut outcome: Outcome) ->
     Ok(outcome)
 }
 
-/// Whether its rule has shown a cause other than the second use: a fault, a rounded time, or the way in which the holder renews.
+/// Whether a violation is not renamed to `failed-reuse`, because it has a known cause other than the second use: a fault, a rounded
+/// time, or the way in which the holder renews.
 fn keeps_its_name(violation: &Violation) -> bool {
     let mut clues = violation.evidence.iter().filter_map(Evidence::clue);
     clues.any(|clue| matches!(clue, Clue::RoundedTime { .. }))
@@ -105,14 +113,15 @@ pub(super) fn is_new_failure(violation: &Violation, known: &[Violation]) -> bool
     is_failure(violation) && (known.is_empty() || !violation.defects().is_subset(&defects))
 }
 
-/// Whether it is more than a correct lock may show.
+/// Whether the violation is worse than what a correct lock may show.
 pub(super) fn is_failure(violation: &Violation) -> bool {
     let defects = violation.defects();
     violation.cause != Cause::Lease
         && (defects.is_empty() || defects.iter().any(|it| !it.is_note()))
 }
 
-/// An error in a second acquisition while nobody holds, of a worker that has not said which errors mean "taken".
+/// Finds an error in a second acquisition while nobody holds the lock, in a worker that has not declared which errors mean that the
+/// lock is taken.
 fn undeclared_error(record: &Record) -> Option<Violation> {
     record.holds.iter().find_map(|hold| {
         let mut errors = record.workers[hold.worker].errors.iter();
@@ -131,7 +140,7 @@ fn undeclared_error(record: &Record) -> Option<Violation> {
     })
 }
 
-/// For a run that has ended early.
+/// The violation for a run that has ended early.
 pub(super) fn unfinished(record: &Record) -> Violation {
     match &record.breach {
         Some(breach) => failed_reuse(record, None, breach, record.steps.len()),
@@ -142,7 +151,7 @@ pub(super) fn unfinished(record: &Record) -> Violation {
     }
 }
 
-/// Without a `worker`, it is blamed on the first that has held.
+/// Creates the violation. Without a `worker`, it is blamed on the first worker that has held the lock.
 fn failed_reuse(record: &Record, worker: Option<usize>, message: &str, steps: usize) -> Violation {
     let first_holder = record.holds.first().map_or(0, |it| it.worker);
     Violation {

@@ -2,6 +2,11 @@
 //! crash.
 //!
 //! Their number is limited, so that they add at most a quarter to the time of a search.
+//!
+//! A *worker* is a process that uses the lock library under test. A *workload* says how long each worker works, and a *schedule* adds
+//! the faults. A *hold* is the time between a worker's output lines `hold` and `drop`, in which the worker believes that it holds the
+//! lock. A worker *yields* if the schedule lets the other workers' requests go first. An *overlap* lets other requests pass between a
+//! statement and its commit. A *point* is a request at which a fault can be added.
 
 use super::setup::Setup;
 use super::{Workers, contract};
@@ -16,7 +21,8 @@ use crate::runner::trial::{Outcome, Priority, Trial};
 use crate::schedule::Schedule;
 use crate::workload::{Work, Workload};
 
-/// At how many of its last requests behind the holder a waiter leaves. By then the other has queued behind it.
+/// The first waiter leaves at each of this many of its last requests while the lock is held. By then the other waiter has queued behind
+/// it.
 const WAITING_REQUESTS: usize = 2;
 /// How many of the last requests before a takeover are overtaken: a read, a delete and a write of each waiter.
 const RACING_REQUESTS: usize = 6;
@@ -41,7 +47,7 @@ impl AddedWorker {
         })
     }
 
-    /// Why the command cannot run as the added worker, if it cannot. It may know only the names A and B.
+    /// Says why the command cannot run as the added worker, if it cannot. For example, the program may know only the names A and B.
     pub(super) fn obstacle(&self, workers: &Workers, lane: &mut Lane) -> Result<Option<String>> {
         let worker = self.racing.0.len() - 1;
         let record = match self.run_alone(workers, lane, worker) {
@@ -94,7 +100,7 @@ impl AddedWorker {
             })
     }
 
-    /// What to add to one of its schedules.
+    /// The faults and changes of order to add to a schedule with the added worker.
     pub(super) fn further_faults(
         &self,
         outcome: &Outcome,
@@ -115,6 +121,7 @@ impl AddedWorker {
                 }
                 further.retain(|(point, kind)| options.tries(*kind) && point.admits(*kind));
             }
+            // After the holder's crash, vary the order of the waiters' last requests before one of them takes over.
             [only]
                 if only.kind == Kind::Crash
                     && record.last_hold(only.worker).is_some()
@@ -148,7 +155,7 @@ fn lock_requests(record: &Record, worker: usize) -> Vec<(Option<String>, Vec<Str
         .collect()
 }
 
-/// The only other worker that sends the same requests. If several do, requests show no identity.
+/// The only other worker that sends the same requests. If several workers do, the requests do not show an identity.
 fn same_identity<T: PartialEq>(requests: &T, others: &[T]) -> Option<usize> {
     let mut equal = (0..others.len()).filter(|it| others[*it] == *requests);
     equal.next().filter(|_| equal.next().is_none())

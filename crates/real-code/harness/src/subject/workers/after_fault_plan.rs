@@ -1,6 +1,10 @@
-//! Repeats schedules with a round after their fault.
+//! Plans the repetition of schedules with a further round after their fault, which shows whether the lock still works then.
 //!
-//! No schedule stands for another: equal requests and errors can leave a lock in different states.
+//! A *worker* is a process that uses the lock library under test. A *schedule* says which work and which faults one run has. A *trial*
+//! is a schedule that the search plans to run. A *round* is one acquisition of the lock, the work and the release. A worker's *rest* is
+//! its sleep between two rounds. The *prefix* of a fault is a hash of the steps before it.
+//!
+//! Every suitable schedule is repeated, and not just a sample, because equal requests and errors can leave a lock in different states.
 
 use super::Workers;
 use super::after_fault::{end_of_faults, start_of_round};
@@ -16,9 +20,9 @@ use crate::workload::Work;
 
 #[derive(Clone, Default)]
 pub(super) struct Plan {
-    /// Whether each worker has held twice in a run without faults.
+    /// Whether each worker has held the lock twice in a run without faults.
     can_hold_twice: bool,
-    /// The trials that wait for that.
+    /// The trials that are held back until `can_hold_twice` is true.
     pending: Vec<Trial>,
 }
 
@@ -84,7 +88,8 @@ impl Plan {
 }
 
 impl Workers {
-    /// Lists a schedule whose faults end, until a later round of each worker has been judged.
+    /// Lists a schedule with temporary faults in `findings.missing_rounds`, with the reason, until a later round of each worker has
+    /// been judged.
     pub(super) fn note_missing_round(&self, outcome: &Outcome, findings: &mut Findings) {
         let (schedule, record) = (&outcome.trial.schedule, &outcome.record);
         if schedule.fault_count() == 0
@@ -118,7 +123,7 @@ impl Workers {
     }
 }
 
-/// What keeps a run from being repeated with one more round.
+/// The reason why a run cannot be repeated with one more round, if there is a reason.
 fn obstacle(outcome: &Outcome, options: &Options) -> Option<&'static str> {
     let schedule = &outcome.trial.schedule;
     let mut workers = outcome.record.workers.iter();

@@ -1,4 +1,8 @@
-//! Checks that a worker that ran alone has kept its contract. One that has not would test nothing.
+//! Checks that a worker that ran alone has kept its contract. A worker that breaks the contract would test nothing.
+//!
+//! A *worker* is a process that uses the lock library under test. Its *contract* is to print the line `hold` once it has the lock, and
+//! `drop` before it releases the lock. If it writes data, it must append its name to the key `data` in the *store*, the server with the
+//! protected data. A *contact* is a moment at which a lock server executes a request of a worker, or sends the worker something.
 
 use crate::findings::Action;
 use crate::names::worker_name;
@@ -12,7 +16,7 @@ use crate::server::node::STORE;
 
 pub(super) const FLUSH: &str = "flush standard output after each line";
 
-/// What the worker did wrong in a run with short work.
+/// Says how the worker broke the contract in a run with short work, or returns `None` if it kept the contract.
 pub(super) fn breach(
     options: &Options,
     lane: &Lane,
@@ -64,7 +68,8 @@ pub(super) fn alone(what: &str, advice: &str) -> String {
     format!("{what}, when it ran alone and without faults{separator}{advice}")
 }
 
-/// Whether `hold` came only together with `drop`, after the work. `endless` is the same run with endless work.
+/// Whether the worker's output is buffered, so that `hold` came only together with `drop`, after the work. `endless` is the same run as
+/// `short`, but with endless work.
 pub(super) fn is_buffered(short: &Record, endless: &Record) -> bool {
     let hold = &short.holds[0];
     let is_together = hold
@@ -91,11 +96,12 @@ pub(super) fn names_data(request: &str) -> bool {
     has_word(request, DATA_KEY)
 }
 
-/// Whether a request to the store looks like that of a lone worker which appends its name to the data.
+/// Whether a request to the store looks like the write with which a worker that runs alone appends its name to the data.
 pub(super) fn is_first_write(request: &str, worker: usize) -> bool {
     names_data(request) && has_word(request, worker_name(worker).as_bytes())
 }
 
+/// Describes the mistake if the worker has written the wrong value, or has written its data to the wrong key or server.
 fn misplaced_data(
     options: &Options,
     lane: &Lane,
@@ -114,6 +120,7 @@ fn misplaced_data(
     }
     lane.nodes.hosts().find_map(|node| {
         let (key, _) = lane.nodes[node].keys.iter().find(|(key, it)| {
+            // A key is taken for misplaced data if it shows at least two of these three signs.
             let signs = [
                 key.ends_with(DATA_KEY),
                 trimmed(&it.value).ends_with(name),

@@ -1,4 +1,9 @@
-//! Finds the owner value in the text of a request: the word by which a lock tells its holders apart.
+//! Finds the *owner value* in the text of a request: the word by which a lock distinguishes its holders, such as the random value in
+//! Redis's `SET key value NX`.
+//!
+//! A *grant* is a time in which the servers show that the worker owns the lock. Grants are visible only if the lock's key is known. A
+//! *contact* is a moment at which a lock server executes a request of a worker, or sends the worker something. A worker prints `drop`
+//! just before it releases the lock.
 
 use crate::findings::Step;
 use crate::runner::record::Record;
@@ -17,7 +22,8 @@ pub(super) fn has_word(step: &Step, value: &str) -> bool {
     words(step).any(|word| word == value)
 }
 
-/// The longest word of a worker's last request that the key with this name stores. A key of a session needs none.
+/// The longest word of a worker's last request that the key with this name stores. A key that belongs to a session needs no owner
+/// value.
 pub(super) fn stored_word(
     record: &Record,
     worker: usize,
@@ -30,9 +36,9 @@ pub(super) fn stored_word(
         .filter(|_| key.session.is_none())?;
     let value = String::from_utf8_lossy(&key.value);
     let words = || words(&record.steps[request.step - 1]).filter(|word| word.as_bytes() != name);
-    // The value of a Lease has more than its holder, which is its only entry.
+    // The value of a Kubernetes Lease contains more than its holder, but the holder is its only entry.
     let entry = words().find(|word| key.entries.contains(word.as_bytes()));
-    // A lease of 2000 is no part of the time 1800000002000.
+    // A match must not follow a digit: a lease of 2000 is not a part of the time 1800000002000.
     let is_stored = |word: &&str| {
         (value.match_indices(word)).any(|(start, _)| !value[..start].ends_with(char::is_numeric))
     };
@@ -62,7 +68,7 @@ pub(super) fn releases_with_owner_value(record: &Record) -> bool {
     })
 }
 
-/// Whether two workers have had the lock under one value.
+/// Whether two workers have had the lock under the same owner value.
 pub(super) fn is_shared(record: &Record) -> bool {
     let grants = || record.grants.iter().filter(|it| it.owner_value.is_some());
     grants().any(|first| {
@@ -71,7 +77,7 @@ pub(super) fn is_shared(record: &Record) -> bool {
     })
 }
 
-/// Whether a statement writes a column, and accepts a row that has the same value there already.
+/// Whether an SQL statement writes a column, and its `WHERE` clause accepts a row that already has the same value there.
 pub(super) fn admits_own_value(statement: &str) -> bool {
     let statement = statement.to_lowercase().replace('=', " = ");
     let Some((assignments, condition)) = statement.split_once(" where ") else {
@@ -87,7 +93,7 @@ pub(super) fn admits_own_value(statement: &str) -> bool {
                 .array_windows()
                 .filter(|[_, sign, _]| *sign == "=")
                 .map(|[column, _, value]| {
-                    // Two numbered parameters can have one value.
+                    // Two numbered parameters can have the same value.
                     let value = if value.starts_with('$') { "$" } else { value };
                     (
                         column.rsplit('.').next().map(str::to_owned),

@@ -1,4 +1,10 @@
-//! Chooses the first schedules of workers, and the faults and orders that follow from a run.
+//! Plans the search for a lock library: the first schedules, called *roots*, and the faults and changes of order to add after each run.
+//!
+//! A *worker* is a process that uses the lock library under test. A *workload* says how long each worker works, and a *schedule* adds
+//! the faults. A *trial* is a schedule that the search plans to run. An *extension* adds one fault or change of order to a schedule. A
+//! worker *yields* if the schedule lets the other workers' requests go first. An *overlap* lets other requests pass between a statement
+//! and its commit. A worker's *rest* is its sleep between two uses of the lock. The *traits* are what the runs without faults have
+//! shown about the lock.
 
 use std::collections::BTreeSet;
 
@@ -39,7 +45,8 @@ impl Workers {
         roots.map(Trial::of).chain(starts).collect()
     }
 
-    /// The first thread must finish, and within its lease, for the second to have a turn.
+    /// The schedules in which a worker has two threads. The first thread must finish, and within its lease, for the second to have a
+    /// turn.
     fn thread_schedules(&self) -> BTreeSet<Schedule> {
         let traits = &self.traits;
         let longest = if traits.extends_lease {
@@ -57,8 +64,10 @@ impl Workers {
             .into_set()
     }
 
+    /// The changes of order to try after a run, at each request that another worker could have overtaken.
     pub(super) fn yields(&self, Outcome { trial, record, .. }: &Outcome) -> Vec<Extension> {
         let extension = |it: &FaultPoint, kind| {
+            // The order of the requests that precede the acquisition gets a lower priority.
             let priority = if it.request as usize <= self.traits.setup_requests {
                 Priority::Other
             } else {
@@ -81,7 +90,8 @@ impl Workers {
             .collect()
     }
 
-    /// A crash is the one fault that a yield can follow, because the waiters then race for the expired lease.
+    /// Whether a yield can be added to the schedule. A crash is the only fault that a yield can follow, because the waiters then race
+    /// for the expired lease.
     fn can_yield(&self, schedule: &Schedule) -> bool {
         let most = usize::from(self.options.yields());
         match schedule.faults[..] {

@@ -2,6 +2,10 @@
 //!
 //! No request shows how a library or a server rounds. The evidence is a second run of the schedule, which starts at another
 //! fraction of a second and does not have the violation.
+//!
+//! A *hold* is the time between a worker's output lines `hold` and `drop`, in which the worker believes that it holds the lock. A
+//! *clue* is evidence that helps to explain a violation, without naming a kind of bug. A run has *diverged* if its faults did not
+//! happen as planned.
 
 use std::collections::BTreeSet;
 
@@ -65,6 +69,7 @@ impl Workers {
         if suspects.is_empty() {
             return Ok(());
         }
+        // With the start `aligned`, the hold would begin at a whole second.
         let aligned = (schedule.start + SECOND - hold.from.time % SECOND) % SECOND;
         let mut starts = BTreeSet::from([0, aligned]);
         // A hold that follows a rounded expiry does not move with the start, so `aligned` may not align it.

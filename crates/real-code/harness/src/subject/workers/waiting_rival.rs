@@ -1,6 +1,9 @@
-//! Makes a rival wait for a worker's last release. Without a key, nothing else shows whether that release works.
+//! Makes a rival wait for a worker's last release. If the lock's key is not known, nothing else shows whether that release works.
 //!
-//! The rests of a schedule suit only a fault that strikes A and delays nobody, so a further run lengthens them.
+//! A *worker* is a process that uses the lock library under test. A *round* is one acquisition of the lock, the work and the release. A
+//! worker's *rest* is its sleep between two rounds.
+//!
+//! The usual rests make a rival wait only if the fault affects worker A and delays nobody, so a further run lengthens the rests.
 
 use super::Workers;
 use super::after_fault::start_of_round;
@@ -12,7 +15,7 @@ use crate::schedule::Schedule;
 use crate::time::Millis;
 use crate::workload::Work;
 
-/// Other rests can change who waits in the earlier rounds, and so miss their aim.
+/// How often to adjust the rests. New rests can change who waits in the earlier rounds, and so can fail to have the intended effect.
 const MOST_ATTEMPTS: usize = 5;
 
 impl Workers {
@@ -33,8 +36,8 @@ impl Workers {
         Vec::from_iter(workers.iter().copied().filter(is_unseen))
     }
 
-    /// Repeats a run so that the rivals begin their last round while `holder` holds in its own.
-    /// `None` if none of them then waits for its release.
+    /// Repeats a run so that the rivals begin their last round while `holder` holds the lock in its own last round. Returns `None` if
+    /// no rival then waits for the release.
     pub(super) fn run_with_waiting_rival<'a>(
         &self,
         lane: &mut Lane,
@@ -74,7 +77,7 @@ impl Workers {
         Ok(None)
     }
 
-    /// How much later each worker must begin its last round. `None` if one has no such round, or no delay would help.
+    /// How much later each worker must begin its last round. Returns `None` if a worker has no such round, or no delay would help.
     fn delays(
         &self,
         schedule: &Schedule,
@@ -96,6 +99,7 @@ impl Workers {
         });
         let acquisition = held.saturating_sub(starts[holder]) * Millis::from(is_first);
         // Half of short work leaves a holder time for one more attempt.
+        // The holder should begin this long before its rivals.
         let lead = acquisition + Work::Short.duration(self.options.lease) / 2;
         let arrival = |worker: usize| starts[worker] + lead * Millis::from(worker == holder);
         let latest = (0..starts.len()).map(arrival).max()?;

@@ -1,4 +1,12 @@
 //! Reads the lines by which a worker or its support file speaks to the test. Other output is ignored.
+//!
+//! A *worker* is a process that uses the lock library under test. A *support file* is the code from `fencepost new` that runs a
+//! worker's rounds and reports its exceptions. A *hold* is the time between a worker's output lines `hold` and `drop`, in which the
+//! worker believes that it holds the lock. A *round* is one acquisition of the lock, the work and the release. A worker *lingers* if it
+//! stays alive after its last round. The *horizon* is the time at which the run ends unless more happens.
+//!
+//! A line `accept …` opts in to a kind of fault or to a second thread. To *silence* a holder is to cut it off from the lock servers,
+//! which is done in runs that serve for comparison. The *ledger* builds the history of holds and writes.
 
 use super::{LINGER, Rounds};
 use crate::error::Result;
@@ -27,7 +35,7 @@ fn labelled(text: &str, is_second: bool) -> String {
 }
 
 impl Run<'_, Rounds<'_>> {
-    /// Takes in the lines and the end of a worker.
+    /// Records a worker's new output lines, and its exit.
     pub(super) fn observe_contract(&mut self, worker: usize) -> Result<()> {
         for line in self.lane.workers[worker].take_lines() {
             self.read_line(worker, &line)?;
@@ -44,12 +52,14 @@ impl Run<'_, Rounds<'_>> {
                 .mark(worker, Action::Drop, crate::server::ending(status) + &cause);
             self.record.digest_fact((worker, status.code()));
             self.record.workers[worker].exit = Some((self.record.moment(), status));
+            // An exit ends the holds of both threads.
             for is_second in [false, true] {
                 self.driver
                     .ledger
                     .observe_drop(worker, is_second, &mut self.record);
             }
         }
+        // A worker whose latest timer is `LINGER` away has begun its final sleep. If it has rounds left, it has given up.
         let lingers = process
             .last_timer
             .is_some_and(|it| it.deadline.abs_diff(self.record.now + LINGER) <= 1);
@@ -117,6 +127,7 @@ impl Run<'_, Rounds<'_>> {
         if !self.record.is_holding(worker)
             && self.record.holds_left(worker, self.driver.setup.rounds) > 0
         {
+            // Give the worker time for its work. Endless work cannot be waited for.
             self.extend_horizon(match self.schedule.workload.0[worker] {
                 Work::Endless => 0,
                 work => work.duration(self.driver.options.lease),
@@ -147,7 +158,7 @@ impl Run<'_, Rounds<'_>> {
         }
     }
 
-    /// The longest time until a round after the faults begins, or zero if the schedule has none.
+    /// The longest time until a round after the faults begins, or zero if the schedule has no such round.
     pub(super) fn time_to_added_round(&self) -> Millis {
         if !self.schedule.adds_round_after_faults() {
             return 0;
@@ -164,7 +175,7 @@ impl Run<'_, Rounds<'_>> {
     }
 
     fn read_error(&mut self, worker: usize, is_second: bool, kind: ErrorKind, text: String) {
-        // A waiter that polls would fill the timeline.
+        // Repeated errors of one kind are left out, because a waiter that polls would fill the timeline.
         let last = self.record.workers[worker].errors.last();
         if kind == ErrorKind::Release || last.is_none_or(|it| it.kind != kind) {
             self.record
@@ -179,7 +190,7 @@ impl Run<'_, Rounds<'_>> {
         }
     }
 
-    /// Isolates the worker, if the setup asks for that here.
+    /// Cuts the worker off permanently, if the run's setup asks for silence at this `place`.
     fn silence(&mut self, worker: usize, place: Silence) {
         if self.driver.setup.silence == Some(place) {
             self.stop_for(Fault::new(worker, 0, Kind::Isolate), Millis::MAX);
@@ -207,6 +218,7 @@ impl Run<'_, Rounds<'_>> {
         }
     }
 
+    /// Applies a fault that is not part of the schedule, and so belongs to no request or connection.
     fn stop_for(&mut self, fault: Fault, duration: Millis) {
         self.record.apply(fault, STORE, duration);
         let impact = Impact {

@@ -1,4 +1,9 @@
 //! Records the writes to the data, the workers' connections, and who has given up.
+//!
+//! A *worker* is a process that uses the lock library under test. The *store* is the server with the data that the lock protects. A
+//! worker *lingers* if it stays alive after its last round. An *instant* is all that happens at one value of the virtual clock. A
+//! *trigger* is an event, such as another worker's write, at which a fault can end early. A *fence* is the store's check that rejects
+//! the writes of a former holder.
 
 use super::{LINGER, Rounds};
 use crate::error::{Error, Result};
@@ -9,11 +14,11 @@ use crate::runner::run::Run;
 use crate::server::codec::Reply;
 use crate::server::node::STORE;
 
-/// A lingering worker's background threads can have this many waits end before its own.
+/// When the clock skips ahead, up to this many timers of a lingering worker's background threads may end before its own sleep does.
 const MOST_LATE_TIMERS: usize = 50;
 
 impl Run<'_, Rounds<'_>> {
-    /// Any request to the store may have read the data or moved a fence, so a fault can end after each.
+    /// Records a request to the store. Any such request may have read the data or moved a fence, so a fault can end after each of them.
     pub(super) fn observe_store_request(
         &mut self,
         worker: usize,
@@ -30,7 +35,7 @@ impl Run<'_, Rounds<'_>> {
         // If one server has both the lock and the data, a holder can reach the data through either port.
         let uses_store = node == STORE || self.record.is_holding(worker);
         if uses_store && request.number.is_some() && !reply.asks_to_resend {
-            // The search must not try the same end under two names.
+            // If this request was already a trigger as a read or a write, the search must not try it again under another name.
             let is_new_end = self.record.triggers.len() == known_ends;
             let last = self.schedule.faults.last().filter(|_| is_new_end);
             self.faults
@@ -39,7 +44,7 @@ impl Run<'_, Rounds<'_>> {
         Ok(())
     }
 
-    /// Takes in the changes to the data, and returns whether there were any.
+    /// Records the changes to the data, and returns whether there were any.
     pub(super) fn observe_writes(&mut self) -> Result<bool> {
         let (store, mut has_changed) = (&mut self.lane.nodes[STORE], false);
         for (value, session) in store.service.data(&store.keys)? {
@@ -72,8 +77,8 @@ impl Run<'_, Rounds<'_>> {
         }
     }
 
-    /// An event loop shows only its next timer, so a worker that has given up and lingers can look like one that waits.
-    /// But it exits once its clock skips ahead.
+    /// Finds the workers that have given up. An event loop shows only its next timer, so a worker that has given up and lingers can
+    /// look like a worker that waits. The difference is that it exits once its clock skips past the end of its sleep.
     pub(super) fn find_lingering_workers(&mut self) -> Result<()> {
         let later = self.record.now + LINGER + 1;
         for &worker in &self.workers {

@@ -1,4 +1,12 @@
 //! Records the requests at which further faults and other orders can be tried.
+//!
+//! The search later builds new schedules from these *points*. A *race* is a point at which another worker's request could have gone
+//! first. To keep the search small, a request is skipped if the run has already been in the same *situation*: the same worker sends the
+//! same kind of request while all workers are in the same states.
+//!
+//! A *worker* is a process that uses the lock library under test. A *round* is one acquisition of the lock, the work and the release.
+//! An *instant* is all that happens at one value of the virtual clock. A *reset* is the fault that breaks a worker's connections to the
+//! lock servers.
 
 use std::num::NonZeroUsize;
 
@@ -10,11 +18,11 @@ use crate::runner::record::FaultPoint;
 use crate::runner::run::Run;
 use crate::server::node::STORE;
 
-/// How often a holder's repeated request, such as a renewal, gets faults. A waiter's poll gets them once.
+/// How many times in one situation a holder's repeated request, such as a renewal, gets faults. A waiter's poll gets faults once.
 const HOLDER_REPEATS: usize = 2;
 
 impl Run<'_, Rounds<'_>> {
-    /// Records a place for a further fault or another order, unless an earlier one was much the same or no rival is left.
+    /// Records a place for a further fault or another order, unless an earlier place was in the same situation or no rival is left.
     pub(super) fn offer(&mut self, point: FaultPoint, pattern: &Pattern) {
         let (record, worker) = (&self.record, point.worker);
         let has_held = |it: usize| record.last_hold(it).is_some();
@@ -23,12 +31,13 @@ impl Run<'_, Rounds<'_>> {
             .iter()
             .any(|it| *it != worker && self.is_contending(*it));
         let is_last_use = !has_rival && record.holds_left(worker, self.driver.setup.rounds) == 0;
+        // A new fault can only be added after all faults that the schedule already has.
         let is_after_faults = record.applied.len() == self.schedule.faults.len()
             && record
                 .applied
                 .iter()
                 .all(|it| (it.fault.worker, it.fault.request) != (worker, point.request));
-        // Nothing shows which thread has sent any other request than a release.
+        // With two threads, only a release can be attributed to one of them.
         let is_attributable =
             !self.schedule.has_threads || worker == 0 && record.is_releasing(worker);
         if is_last_use && point.node != STORE && record.is_releasing(worker) {
@@ -73,7 +82,7 @@ impl Run<'_, Rounds<'_>> {
 
     /// Records the connections that the search also breaks alone, in place of a reset that is about to break them all.
     ///
-    /// A reset can hide an unfenced write, because it also breaks the connection of that write if both use one port.
+    /// A reset can hide a write that no fencing check protects, because it also breaks that write's connection if both use one port.
     pub(super) fn offer_lock_connections(&mut self, reset: Fault) {
         let is_last = self.schedule.faults.last() == Some(&reset);
         if !is_last || reset.connection.is_some() || self.schedule.adds_round() {
@@ -94,7 +103,7 @@ impl Run<'_, Rounds<'_>> {
     /// Whether the session of a connection owns a key. If no key shows the lock, any connection of a holder may keep it.
     fn may_keep_lock(&self, connection: &Connection) -> bool {
         let keys = self.lane.nodes[connection.node].keys.values();
-        // A session with a term does not end with a connection.
+        // A session with a term, which is a lease of its own, does not end with a connection.
         let mut owners = keys
             .filter(|it| it.term.is_none())
             .filter_map(|it| it.session);
@@ -102,7 +111,7 @@ impl Run<'_, Rounds<'_>> {
             || self.driver.ends_with_connection && self.record.is_holding(connection.worker)
     }
 
-    /// Whether a worker holds, or will ask for the lock.
+    /// Whether a worker holds the lock, or will ask for it.
     fn is_contending(&self, worker: usize) -> bool {
         self.record.is_holding(worker) || self.record.is_waiting(worker, self.driver.setup.rounds)
     }

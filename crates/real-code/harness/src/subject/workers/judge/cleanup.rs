@@ -1,4 +1,10 @@
-//! What becomes of the lock after an error in the work that it guards.
+//! Checks that a worker releases the lock after an error in the work that the lock guards, as a `finally` block would.
+//!
+//! A *worker* is a process that uses the lock library under test. A *hold* is the time between a worker's output lines `hold` and
+//! `drop`, in which the worker believes that it holds the lock. A *grant* is a time in which the servers show that the worker owns the
+//! lock. Grants are visible only if the lock's key is known. A *contact* is a moment at which a lock server executes a request of a
+//! worker, or sends the worker something. The *traits* are what the runs without faults have shown about the lock. A *control* is a
+//! further run to compare with. A *blockage* is a violation in which the lock stays unavailable.
 
 use super::{Control, Judge, Violation, defect};
 use crate::defect::Defect;
@@ -22,7 +28,8 @@ fn failure_of_work(record: &Record) -> Option<&Applied> {
         })
 }
 
-/// Blames the cleanup for a violation that the run lacks without its last fault, if that is an error in the work.
+/// Blames the worker's cleanup for a violation, if the run's last fault is an error in the work. The violation must not occur without
+/// that fault.
 pub(crate) fn blame_cleanup(record: &Record, violation: &mut Violation) {
     if let Some(Applied { fault, from, .. }) = failure_of_work(record)
         && let Some(dropped) = record
@@ -43,7 +50,7 @@ fn is_blockage(violation: &Violation) -> bool {
 }
 
 impl Judge<'_> {
-    /// Compares a hold that an error has ended with one that does its work.
+    /// Compares a hold that an error has ended with the same hold in a control run without the error.
     pub(super) fn examine_cleanup(
         &self,
         found: &mut Vec<Violation>,
@@ -68,6 +75,7 @@ impl Judge<'_> {
             record: &record,
             ..*self
         };
+        // If the lock is also blocked without the error, the cleanup is not to blame.
         if usual.progress_violations().iter().any(is_blockage) {
             return Ok(());
         }
@@ -85,7 +93,7 @@ impl Judge<'_> {
         Ok(())
     }
 
-    /// With its position among the holds of its worker.
+    /// The hold that the error in the work has ended, with its position among the holds of its worker.
     fn failed_hold(&self) -> Option<(usize, &Hold)> {
         let error = failure_of_work(self.record)?;
         let mut holds = self.record.holds_of(error.fault.worker).enumerate();
@@ -103,7 +111,8 @@ impl Judge<'_> {
             || later.any(|contact| self.may_be_release(hold, contact))
     }
 
-    /// No waiter has been kept out for good. But that of a semaphore takes another permit.
+    /// The violation for a skipped release that has not kept any waiter out permanently. With a semaphore, the permit may still be lost
+    /// permanently, because a waiter takes another permit.
     fn skipped_release(&self, hold: &Hold) -> Violation {
         let (worker, dropped, now) = (hold.worker, self.end(hold), self.record.moment());
         let mut later = self.contacts(worker, dropped, now);

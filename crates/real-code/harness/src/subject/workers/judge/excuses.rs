@@ -1,4 +1,15 @@
-//! The evidence that excuses a holder. Without any, a violation is the library's or of unknown cause.
+//! Finds the evidence that *excuses* a holder: a reason why it could not know that it had lost the lock, so that the library is not to
+//! blame. Without an excuse, a violation is the library's or of unknown cause.
+//!
+//! - A *hold* is the time between a worker's output lines `hold` and `drop`, in which the worker believes that it holds the lock.
+//! - A *grant* is a time in which the servers show that the worker owns the lock. Grants are visible only if the lock's key is known.
+//!   "Without grants" means that they are not visible.
+//! - A *stall* is a fault that keeps a holder from running: a pause, or a delay of its request to the data store.
+//! - A *fixed lease* is a lease that the library does not renew by itself.
+//! - A *contact* is a moment at which a lock server executes a request of a worker, or sends the worker something.
+//! - The *traits* are what the runs without faults have shown about the lock.
+//!
+//! A parameter named `by` is the moment up to which the run is considered.
 
 use fencepost_audit::Op;
 
@@ -47,7 +58,7 @@ impl Judge<'_> {
         violations.any(|it| it.property == Property::ShortLease && it.at <= by)
     }
 
-    /// The worker's faults from the end of its previous hold until then.
+    /// The worker's faults from the end of its previous hold until `by`.
     pub(super) fn faults_in_round(
         &self,
         hold: &Hold,
@@ -65,7 +76,8 @@ impl Judge<'_> {
             .filter(|it| it.fault.kind.is_pause() || delays_data(it))
     }
 
-    /// When a lease of the full length ran out, if it had by then. Without grants, the earliest time at which it can have.
+    /// When a lease of the full length ran out, if it had by then. Without grants, this is the earliest time at which it can have run
+    /// out.
     pub(super) fn expiry(&self, hold: &Hold, by: Moment) -> Option<Millis> {
         if self.sees_grants() {
             let (at, end) = self.record.end_of_grant(hold)?;
@@ -82,7 +94,7 @@ impl Judge<'_> {
         Some(start.time + self.shortest_life()?).filter(|it| *it <= by.time)
     }
 
-    /// Without grants, how long a holder can rely on the lock after a request. `None` if time does not end it.
+    /// Without grants, how long a holder can rely on the lock after a request. Returns `None` if the lock does not end with time.
     pub(super) fn shortest_life(&self) -> Option<Millis> {
         let lease = shortest_lease(self.settings.lease);
         match self.traits.lifetime {
@@ -92,7 +104,7 @@ impl Judge<'_> {
         }
     }
 
-    /// Whether it was stalled across the end of its lease, or for as long as ends its session.
+    /// Whether the holder was stalled across the end of its lease, or for long enough to end its session.
     pub(super) fn was_stalled(&self, hold: &Hold, by: Moment) -> bool {
         let ends_session = |stall: &Applied| {
             matches!(self.traits.lifetime, Lifetime::Timeout(measured)
@@ -107,7 +119,8 @@ impl Judge<'_> {
             })
     }
 
-    /// Once it runs again, it has a lease to ask the lock server, and a quarter of one to act on the answer.
+    /// Whether the holder stops in time after its stall. Once it runs again, it has one lease to ask the lock server, and a quarter of
+    /// a lease to act on the response.
     fn stops_soon_after_stall(&self, hold: &Hold) -> bool {
         let (resumed, lease) = (self.resumption(hold), self.settings.lease);
         let mut contacts = self.record.workers[hold.worker].contacts.iter();
@@ -118,14 +131,14 @@ impl Judge<'_> {
                 && answer.is_none_or(|it| end <= it.time + self.settings.reaction_time())
     }
 
-    /// The end of its last stall, or else its start.
+    /// The end of the holder's last stall, or the start of the hold if there was no stall.
     pub(super) fn resumption(&self, hold: &Hold) -> Millis {
         self.stalls(hold, self.end(hold))
             .map(|it| it.until)
             .fold(hold.from.time, Millis::max)
     }
 
-    /// Whether its library leaves the lease alone, and its work is longer. With a token, a late start counts as work.
+    /// Whether the library does not renew the lease, and the work outlasts it. With a fencing token, a late start counts as work.
     pub(super) fn outlasts_fixed_lease(&self, hold: &Hold, by: Moment) -> bool {
         let began_in_time = self.sees_grants() && self.expiry(hold, hold.from).is_none();
         let is_long = self.length(hold) >= self.settings.lease;
@@ -135,7 +148,7 @@ impl Judge<'_> {
             && (began_in_time || is_long || hold.token.is_some())
     }
 
-    /// When the server ended its session without warning, if it had by then.
+    /// When the server ended the holder's session without warning, if it had by then.
     pub(super) fn disconnection(&self, hold: &Hold, by: Moment) -> Option<Moment> {
         let mut all = self.record.workers[hold.worker]
             .disconnections
@@ -159,14 +172,14 @@ impl Judge<'_> {
         (at <= by).then_some(at)
     }
 
-    /// Whether it stopped within a lease of that, not counting a stall.
+    /// Whether the holder was disconnected, and stopped within one lease of the disconnection, not counting a stall.
     pub(super) fn stopped_after_disconnection(&self, hold: &Hold, by: Moment) -> bool {
         self.disconnection(hold, by).is_some_and(|at| {
             self.end(hold).time <= self.resumption(hold).max(at.time) + self.settings.lease
         })
     }
 
-    /// The excuse for a write of this hold. A holder that has waited for one, and has stopped, cannot recall it.
+    /// The excuse for a write of this hold. A holder that has waited for a delayed write and has then stopped cannot recall the write.
     pub(super) fn write_excuse(&self, hold: &Hold, by: Moment) -> Option<Evidence> {
         let end = self.end(hold);
         let is_in_flight =

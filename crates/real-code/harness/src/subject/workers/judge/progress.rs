@@ -1,4 +1,13 @@
-//! The violations that need the end of a run.
+//! Finds the violations that can be judged only at the end of a run, such as a lock that stays stuck or a holder that never notices its
+//! loss.
+//!
+//! - A *hold* is the time between a worker's output lines `hold` and `drop`, in which the worker believes that it holds the lock.
+//! - A *grant* is a time in which the servers show that the worker owns the lock. Grants are visible only if the lock's key is known.
+//!   "Without grants" means that they are not visible.
+//! - The *horizon* is how many leases a run goes on after its faults. A state that lasts for half of it counts as permanent.
+//! - An *isolated* worker is permanently cut off from the lock servers.
+//! - A *contact* is a moment at which a lock server executes a request of a worker, or sends the worker something.
+//! - A *defect* is a known kind of bug, and an *excuse* is a reason why the library is not to blame.
 
 use super::excuses::excused;
 use super::{Judge, Violation, defect};
@@ -25,13 +34,14 @@ impl Judge<'_> {
             .collect()
     }
 
-    /// The whole leases from then until the end of the run, if they are half a horizon or more.
+    /// The number of whole leases from `then` until the end of the run, if that is at least half the horizon.
     pub(super) fn long_since(&self, then: Moment) -> Option<u64> {
         let leases = (self.record.now - then.time) / self.settings.lease;
         Some(leases).filter(|it| *it >= self.settings.lasting_leases())
     }
 
-    /// When a rival began to hold in its place, and was not stale itself.
+    /// When a rival began to hold the lock in this holder's place. A rival that had itself lost the lock, with an excuse, does not
+    /// count.
     pub(super) fn replacement(&self, hold: &Hold) -> Option<Moment> {
         let later = self
             .record
@@ -46,6 +56,7 @@ impl Judge<'_> {
         })
     }
 
+    /// Finds a holder that has lost the lock long ago, and still believes at the end of the run that it holds the lock.
     fn belief_without_end(&self, hold: &Hold) -> Option<Violation> {
         let now = hold.until.is_none().then(|| self.record.moment())?;
         let (lost, event) = if self.sees_grants() {
@@ -128,6 +139,7 @@ impl Judge<'_> {
         ))
     }
 
+    /// Names the defect that keeps the lock stuck, if the run shows it.
     fn defect_of_stuck_lock(&self, waiter: Option<usize>) -> Option<Evidence> {
         let record = self.record;
         if let Some(waiter) = waiter.filter(|it| record.workers[*it].is_on_old_primary)
@@ -151,13 +163,14 @@ impl Judge<'_> {
         let Some((freed, _)) = grant.end else {
             return self.defect_of_unused(self.unused_grant()?.0);
         };
-        // On several nodes, what is left on a minority can block every majority.
+        // With several lock servers, the keys that are left on a minority can block every majority, so the waiter may not be to blame.
         self.long_since(freed)
             .filter(|_| self.settings.nodes == 1)?;
         Some(defect(Defect::StalledWaiter, waiter?, freed))
     }
 
-    /// Without grants, what a crashed worker has left is the reason if its keys remain, or if the waiter keeps asking.
+    /// Without grants, blames the stuck lock on what a crashed worker has left, if that worker's keys remain or the waiter keeps
+    /// asking.
     fn left_by_crash(&self, waiter: usize) -> Option<Evidence> {
         let record = self.record;
         let worker = self
@@ -174,7 +187,7 @@ impl Judge<'_> {
         (has_keys || keeps_asking).then(|| defect(Defect::NoExpiry, worker, exit))
     }
 
-    /// A waiter that gives up must not hide a grant that nobody uses.
+    /// Describes a grant that nobody uses, for a run in which the waiter has given up. Giving up must not hide that grant.
     fn leaked_grant(&self) -> Option<String> {
         let record = self.record;
         let (grant, leases) = self.unused_grant()?;
@@ -192,7 +205,8 @@ impl Judge<'_> {
         ))
     }
 
-    /// Nor must it hide a lock that stays unavailable for two leases and a third of the horizon, while nobody holds and nothing fails.
+    /// Describes a worker that gave up after the lock had been unavailable for at least two leases and a third of the horizon, while
+    /// nobody held it and nothing failed. Giving up must not hide that either.
     fn futile_wait(&self, worker: usize) -> Option<String> {
         let record = self.record;
         let at = record

@@ -1,4 +1,12 @@
-//! What a worker does after a fault, and not in the same schedule without faults: it exits, or leaves a free lock idle.
+//! Finds what a worker does after a fault, and not in the same schedule without faults: it exits, or it leaves a free lock idle.
+//!
+//! - A *hold* is the time between a worker's output lines `hold` and `drop`, in which the worker believes that it holds the lock.
+//! - A *grant* is a time in which the servers show that the worker owns the lock. Grants are visible only if the lock's key is known.
+//! - A *contact* is a moment at which a lock server executes a request of a worker, or sends the worker something. A *notice* is a
+//!   message that the server sends later, such as a published release.
+//! - A *control* is a further run to compare with. Here it is the run without faults.
+//! - A *support file* is the code from `fencepost new` that runs a worker's rounds and reports its exceptions. A worker *lingers* if it
+//!   stays alive after its last round.
 
 use fencepost_audit::show_duration;
 
@@ -20,7 +28,8 @@ struct Idle {
     until: Moment,
 }
 
-/// The longest time before a request of a waiter, up to then. The server ends the wait for a notice, so that is none.
+/// The longest time that a waiter has slept before a request, up to `by`. The wait for a notice is not a sleep, because the server ends
+/// it.
 fn longest_sleep(record: &Record, worker: usize, by: Millis) -> Millis {
     let hold = record.holds_of(worker).next();
     let contacts = record.workers[worker].contacts.iter();
@@ -39,7 +48,7 @@ fn longest_sleep(record: &Record, worker: usize, by: Millis) -> Millis {
     longest
 }
 
-/// When the holds before this one have ended, or else the start of the run.
+/// When the holds before this hold have ended, or the start of the run if there are none.
 fn last_drop(record: &Record, hold: &Hold) -> Millis {
     let earlier = record.holds.iter().filter(|it| it.from < hold.from);
     let ends = earlier.map(|it| it.until.map_or(record.now, |it| it.time));
@@ -72,7 +81,7 @@ impl Judge<'_> {
         schedule.faults.clear();
         let usual = control(&schedule, None)?;
 
-        // A fault can make two workers change places.
+        // A fault can make two workers change places, so an exit counts only if no worker exits in that way without faults.
         let status = |record: &Record, worker: usize| record.workers[worker].exit.map(|it| it.1);
         exits.retain(|worker| {
             self.workers()
@@ -86,8 +95,9 @@ impl Judge<'_> {
         ))
     }
 
-    /// Whether it ends although nothing has killed it or told it to, unless `worker-failure` reports that.
-    /// A support file catches what a caller can. Without one, only a signal is known not to be an ordinary exception.
+    /// Whether the worker ends although nothing has killed it or told it to, unless `worker-failure` already reports that. A support
+    /// file catches every exception that a caller can catch. Without a support file, only a signal is known not to be an ordinary
+    /// exception.
     fn exits_by_itself(&self, worker: usize) -> bool {
         let (record, conduct) = (self.record, &self.record.workers[worker]);
         let is_stopped = [Kind::Crash, Kind::Shutdown].map(|it| record.fault_count(worker, it));
@@ -124,7 +134,8 @@ impl Judge<'_> {
         Violation::of_library(Property::IdleLock, evidence, message, idle.until)
     }
 
-    /// A wrong clock stays wrong, and after a loss of data it is right to wait for the leases that may be left.
+    /// Whether a fault justifies an idle lock. A wrong clock stays wrong, and after a loss of data it is right to wait for the leases
+    /// that may be left.
     pub(super) fn may_leave_lock_idle(&self) -> bool {
         let mut kinds = self.record.applied.iter().map(|it| it.fault.kind);
         kinds.any(|it| it.clock_shift(0).is_some() || it.breaks_server())
@@ -157,13 +168,13 @@ impl Judge<'_> {
         .then_some(idle)
     }
 
-    /// Whether it is too long for a waiter that has doubled this sleep.
+    /// Whether the idle time is too long even for a waiter whose backoff has doubled this `sleep`.
     fn outlasts_backoff(&self, idle: &Idle, sleep: Millis) -> bool {
         idle.until.time - idle.from > 2 * sleep + self.settings.reaction_time()
     }
 
     /// Whether the only fault has delayed a request of the waiter across a release, too briefly to make a grant stale.
-    /// That needs no key, and a grant that the waiter then takes and ignores is no excuse.
+    /// This can be seen without knowing the lock's key. A grant that the waiter then takes and ignores is not an excuse.
     fn has_only_missed_release(&self, hold: &Hold) -> bool {
         let [only] = self.record.applied[..] else {
             return false;

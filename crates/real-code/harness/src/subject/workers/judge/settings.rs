@@ -1,4 +1,9 @@
 //! The judge's settings, and its thresholds with their reasons.
+//!
+//! The *judge* finds the violations in the record of a run. Its *evidence* says who is to blame. A *round* is one acquisition of the
+//! lock, the work and the release. An *instant* is all that happens at one value of the virtual clock. The *horizon* is how long a run
+//! goes on after its faults. A *support file* is the code from `fencepost new` that runs a worker's rounds and reports its exceptions.
+//! A *grant* is a time in which the servers show that the worker owns the lock. Grants are visible only if the lock's key is known.
 
 use crate::names::MOST_WORKERS;
 use crate::options::Options;
@@ -6,12 +11,14 @@ use crate::runner::record::Moment;
 use crate::schedule::Schedule;
 use crate::time::Millis;
 
-/// A waiter that adds connections in this many instants gets a longer wait. Short work leaves time for no more polls.
+/// A waiter that adds connections in this many instants is tested again with a longer wait. Short work leaves no time for more polls.
 pub(super) const SUSPECT_GROWTH: usize = 3;
-/// This many in that wait are a leak. A client may open one each for requests, a subscription and a heartbeat.
+/// Adding connections in this many instants of the longer wait is a leak. A correct client may open three: for requests, a subscription
+/// and a heartbeat.
 pub(super) const LEAKING_GROWTH: usize = 4;
 
-/// The least silence that may end a session. Its timeout was measured once, with the rival's polling and jitter.
+/// The shortest silence that may end a session. It is only half of the measured timeout, because that was measured once, and includes
+/// the rival's polling and jitter.
 pub(super) fn shortest_timeout(measured: Millis) -> Millis {
     measured / 2
 }
@@ -20,7 +27,7 @@ pub(super) fn shortest_timeout(measured: Millis) -> Millis {
 #[derive(Clone, Copy)]
 pub(crate) struct Settings {
     pub(super) lease: Millis,
-    /// In leases.
+    /// The length of the horizon, in leases.
     pub(super) horizon: u64,
     pub(super) rounds: usize,
     pub(super) permits: usize,
@@ -71,7 +78,7 @@ impl Settings {
         self.lease + self.reaction_time()
     }
 
-    /// How long a lease can last without a renewal, since servers look for expired ones only at intervals.
+    /// How long a lease can last without a renewal, since servers look for expired leases only at intervals.
     pub(super) fn longest_lease(self) -> Millis {
         self.lease * 11 / 10
     }
@@ -81,12 +88,14 @@ impl Settings {
         self.lease * 3 / 2
     }
 
-    /// The part of a lease that no margin for drift takes away. Within it, a holder has no reason to stop or not to release.
+    /// The part of a lease that no margin for clock drift takes away. Within it, a holder has no reason to stop, or to skip the
+    /// release.
     pub(super) fn fresh_lease(self) -> Millis {
         self.lease / 2
     }
 
-    /// A longer wait is one for a lease. A waiter that sleeps until the end of a short holder's lease loses 0.7 of it.
+    /// A wait that is longer than this counts as waiting for a lease to expire. A waiter that sleeps until the end of the lease of a
+    /// holder with short work loses 0.7 leases.
     pub(super) fn most_of_lease(self) -> Millis {
         self.lease * 2 / 3
     }
@@ -96,7 +105,7 @@ impl Settings {
         self.lease / 20
     }
 
-    /// A renewal that cannot take this long has no margin.
+    /// A very short time. A renewal that would fail if it took this long has no safety margin.
     pub(super) fn instant(self) -> Millis {
         self.lease.div_ceil(20)
     }
@@ -106,12 +115,12 @@ impl Settings {
         self.lease.div_ceil(200)
     }
 
-    /// The leases after which a state counts as permanent. The other half of the horizon is for getting into it.
+    /// The number of leases after which a state counts as permanent. The other half of the horizon is for getting into that state.
     pub(super) fn lasting_leases(self) -> u64 {
         self.horizon / 2
     }
 
-    /// The leases without a holder after which a waiter was right to give up. One may pass before a grant expires.
+    /// The number of leases without a holder after which a waiter was right to give up. One lease may pass before a grant expires.
     pub(super) fn futile_leases(self) -> u64 {
         (self.horizon / 3).max(2)
     }

@@ -1,4 +1,9 @@
-//! What waiting costs the server: requests and connections.
+//! Measures what waiting for the lock costs the server, and finds waiters that poll without sleeping or leak connections.
+//!
+//! A *hold* is the time between a worker's output lines `hold` and `drop`, in which the worker believes that it holds the lock. An
+//! *instant* is all that happens at one value of the virtual clock. A *contact* is a moment at which a lock server executes a request
+//! of a worker, or sends the worker something. A *control* is a further run to compare with. `BURST` is the number of requests in one
+//! instant from which a worker is taken to spin.
 
 use super::settings::{LEAKING_GROWTH, SUSPECT_GROWTH};
 use super::{Control, Judge, Violation, defect};
@@ -12,19 +17,21 @@ use crate::subject::workers::setup::{BURST, Silence};
 use crate::time::Millis;
 use crate::workload::Work;
 
-/// When a worker first holds or ends, or else the end of the run.
+/// When a worker first holds the lock or gives up, or else the end of the run.
 fn end_of_wait(record: &Record, worker: usize) -> Millis {
     let hold = record.holds_of(worker).next().map(|it| it.from);
     hold.or(record.gave_up_at(worker, 1))
         .map_or(record.now, |it| it.time)
 }
 
-/// The last count of a waiter's connections, if it has reached a new maximum so often, and has not levelled off.
+/// The last count of a waiter's connections, with its moment, if the count has reached a new maximum at least `times` times and has not
+/// levelled off.
 fn growth(record: &Record, worker: usize, times: usize) -> Option<(Moment, usize)> {
     let end = end_of_wait(record, worker);
     let mut maxima = record.workers[worker].connections.clone();
     maxima.retain(|(at, _)| at.time < end);
     let &(at, count) = maxima.last()?;
+    // Keep only the counts that exceed all earlier counts.
     maxima.dedup_by(|(_, new), (_, most)| new <= most);
     let period = maxima
         .array_windows()
@@ -67,7 +74,8 @@ impl Judge<'_> {
         ))
     }
 
-    /// A pool fills too, so the growth must go on during the longest wait that this lock allows.
+    /// Finds a waiter that leaks connections. A connection pool also grows at first, so the growth must continue during the longest
+    /// wait that this lock allows.
     pub(super) fn leaked_connections(
         &self,
         control: &mut Control<'_>,
@@ -78,6 +86,7 @@ impl Judge<'_> {
         let Some((worker, (at, count))) = suspect else {
             return Ok(None);
         };
+        // For that wait, the work is endless, and the first holder is cut off from the servers when it prints `drop`.
         let mut schedule = self.schedule.clone();
         schedule.workload.0.fill(Work::Endless);
         let longest = control(&schedule, Some(Silence::AtDrop(0)))?;

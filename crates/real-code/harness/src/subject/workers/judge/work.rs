@@ -1,4 +1,9 @@
-//! Whether a holder gets its work done.
+//! Checks that a holder gets its work done: it neither stops early without a reason, nor hangs, nor has its write rejected.
+//!
+//! A *hold* is the time between a worker's output lines `hold` and `drop`, in which the worker believes that it holds the lock. The
+//! *work* is a sleep of a planned length, followed by a write to the *store*, the server with the protected data. A hold is *stale*
+//! once its worker has actually lost the lock. The *traits* are what the runs without faults have shown about the lock. A parameter
+//! named `index` is a position in `record.holds`.
 
 use fencepost_audit::show_duration;
 
@@ -32,7 +37,8 @@ impl Judge<'_> {
             })
     }
 
-    /// A holder that no fault has touched must get its write done, if its work fits in a lease or it has done such work before.
+    /// Finds a holder whose write is missing. A holder that no fault has touched must get its write done, if its work fits in a lease
+    /// or it has done such work before.
     pub(super) fn work_done(&self, index: usize) -> Option<Violation> {
         let (holds, hold) = (&self.record.holds, &self.record.holds[index]);
         let (worker, at) = (hold.worker, hold.until?);
@@ -77,7 +83,8 @@ impl Judge<'_> {
             && self.length(hold) + self.settings.work_tolerance() < self.work_of(hold.worker)
     }
 
-    /// A holder that renews finishes its work, however long. An overlap is a finding of its own.
+    /// Finds a holder that stops early. A holder that renews must finish its work, however long it is. An overlap with another holder
+    /// is a separate finding.
     pub(super) fn unfinished_work(&self, index: usize) -> Option<Violation> {
         let hold = &self.record.holds[index];
         let at = hold
@@ -108,7 +115,8 @@ impl Judge<'_> {
         ))
     }
 
-    /// A hold that goes on long after its work and the faults have ended. An isolated holder may wait for an answer.
+    /// Finds a hold that goes on long after its work and the faults have ended. A holder that is permanently cut off may wait for a
+    /// response.
     pub(super) fn hung_work(&self, hold: &Hold) -> Option<Violation> {
         let (worker, now) = (hold.worker, self.record.moment());
         let faults = self.record.applied.iter().map(|applied| applied.until);
@@ -129,7 +137,8 @@ impl Judge<'_> {
         ))
     }
 
-    /// A holder that does not renew chooses its own margin, but one of more than half the lease may be a mistake.
+    /// Warns of a holder that stops very early. A holder that does not renew chooses its own safety margin, but a margin of more than
+    /// half the lease may be a mistake.
     pub(super) fn early_stop(&self, index: usize) -> Option<(Ambiguity, String)> {
         let hold = &self.record.holds[index];
         let is_early = self.is_fault_free()
@@ -147,7 +156,7 @@ impl Judge<'_> {
         })
     }
 
-    /// Whether the end of a lease that nothing extends explains why it stops.
+    /// Whether the holder stops because its lease, which nothing extends, is about to end.
     fn stops_for_fixed_lease(&self, hold: &Hold) -> bool {
         let (end, settings) = (self.end(hold), self.settings);
         let mut contacts = self.contacts(hold.worker, hold.from, end);
@@ -160,7 +169,8 @@ impl Judge<'_> {
             && (!asks || is_near_end)
     }
 
-    /// Whether the only fault has failed one request of a holder that would have gone on, and has left it the lock.
+    /// Whether the run's only fault has failed one request of a holder that would otherwise have gone on, and the holder still had the
+    /// lock.
     fn stops_after_harmless_error(&self, hold: &Hold) -> bool {
         let [only] = self.applied()[..] else {
             return false;
