@@ -138,7 +138,7 @@ pub(super) fn run(
     let title = format!("the check `{}`", check.name);
     let mut finished = run_command(test, lane, test.command(lane, title, &check.run)?, now)?;
     for (node, server) in (PRIMARY..).zip(&test.application.servers) {
-        // A check that reads the HTTP recorder's log of requests depends on all data of that server, which no names stand for.
+        // A check that reads the HTTP recorder's log of requests depends on all data of that server. An empty list of names means that.
         if check.run.contains(&format!("{}_REQUESTS", server.prefix())) {
             finished.targets.add(node, []);
         }

@@ -5,7 +5,7 @@
 //! - A *grant* is a time in which the servers show that the worker owns the lock. Grants are visible only if the lock's key is known.
 //!   "Without grants" means that they are not visible.
 //! - A *stall* is a fault that keeps a holder from running: a pause, or a delay of its request to the data store.
-//! - A *fixed lease* is a lease that the library does not renew by itself.
+//! - A lock has a *fixed lease* if its holder neither renews the lease nor watches it, and so never stops because of it.
 //! - A *contact* is a moment at which a lock server executes a request of a worker, or sends the worker something.
 //! - The *traits* are what the runs without faults have shown about the lock.
 //!

@@ -4,7 +4,7 @@
 //! - A *hold* is the time between a worker's output lines `hold` and `drop`, in which the worker believes that it holds the lock.
 //! - A *grant* is a time in which the servers show that the worker owns the lock. Grants are visible only if the lock's key is known.
 //!   "Without grants" means that they are not visible.
-//! - The *horizon* is how many leases a run goes on after its faults. A state that lasts for half of it counts as permanent.
+//! - The *horizon* is how many leases a run goes on after its last fault or progress. A state that lasts half as long counts as permanent.
 //! - An *isolated* worker is permanently cut off from the lock servers.
 //! - A *contact* is a moment at which a lock server executes a request of a worker, or sends the worker something.
 //! - A *defect* is a known kind of bug, and an *excuse* is a reason why the library is not to blame.
