@@ -2,6 +2,11 @@
 //!
 //! It keeps whole states in a hash set and caches nothing, so that the optimised engines can be
 //! tested against it.
+//!
+//! A *slot* is one variable of a state. A *group* is a set of related transitions, which read and write known slots. To *normalise*
+//! a state is to replace each counter and id by its *rank*, its position among the values that are still in use, which keeps the
+//! number of states finite. Counters are ranked within their *class*, and ids within their *pool*. A *weak* slot does not keep its
+//! value in use, and becomes 0 when no other slot has that value.
 
 use std::collections::{HashMap, HashSet};
 
@@ -71,7 +76,7 @@ pub fn transitions(model: &dyn NextState, state: &Slots) -> Result<Vec<Transitio
     each_transition(model, state).into_iter().collect()
 }
 
-/// Explores at most `most` states.
+/// Explores at most `max_states` states, breadth first.
 ///
 /// # Errors
 /// On a run-time error in the model.
@@ -141,7 +146,7 @@ pub fn rename(model: &dyn NextState, state: &mut Slots) {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Class {
-    /// A class, and the first value of a key.
+    /// A counter class, and the first value of one of its keys. The values of each key are ranked separately.
     Counter(ClassId, u16),
     Pool(u16),
 }

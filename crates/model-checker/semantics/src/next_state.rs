@@ -3,6 +3,10 @@
 //! A state is a vector with one small integer per [`Slot`]. Transitions are partitioned into
 //! [`Group`]s with declared read and write sets: a group behaves identically in all states that
 //! agree on its read set. The tick is partitioned into [`TickPart`]s over disjoint slots.
+//!
+//! The *tick* is the transition that advances time, and an *urgency condition* keeps it from happening. To *normalise* a state is
+//! to renumber its counters and ids, so that equivalent states become equal. For liveness, *facts* are bits that describe a state
+//! and *marks* are bits that describe a transition. An *acceptance condition* says which facts and marks make a cycle a violation.
 
 pub use crate::property::acceptance::AcceptanceCondition;
 use crate::property::{CheckId, CheckSet};
@@ -145,13 +149,13 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
 /// The properties of a [`NextState`] model.
 #[derive(Clone, Debug)]
 pub struct Checks {
-    /// All of them.
+    /// All properties that are checked.
     pub asked: CheckSet,
     /// The safety properties, in the order of the bits of [`NextState::violated`].
     pub safety: Vec<CheckId>,
     /// The acceptance conditions of the liveness properties.
     pub acceptance: Vec<AcceptanceCondition>,
-    /// For the properties whose conditions tell clients apart, weaker conditions that do not. A cycle that meets one of
-    /// the former meets one of these.
+    /// For the properties whose conditions distinguish between clients, weaker conditions that do not. A cycle that meets one of
+    /// the original conditions also meets one of these weaker conditions.
     pub relaxed: Vec<AcceptanceCondition>,
 }

@@ -1,5 +1,10 @@
 //! The state-space interface of the sequential search, with adapters for the interpreter
 //! ([`Product`]) and for any [`NextState`] model.
+//!
+//! A *product* is a program together with the monitors that detect violations. Searches store counters by their *rank*, their
+//! position in the order of the values of their class, which is not exact for every model. For liveness, *facts* are bits that
+//! describe a state and *marks* are bits that describe a transition. An *acceptance condition* says which of them make a cycle a
+//! violation. A *trap* is a set of states in which time cannot pass, and which only a fault can leave.
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -22,7 +27,7 @@ pub trait StateSpace {
 
     /// The initial state.
     fn initial(&self) -> Self::State;
-    /// The transitions out of a state, in their order: the position of one is its *choice*.
+    /// The transitions out of a state, in their order. The position of a transition is its *choice*.
     fn transitions(&self, state: &Self::State) -> Vec<Transition<Self::State>>;
     /// The properties that the last transition into a state has violated.
     fn violated(&self, state: &Self::State) -> CheckSet;

@@ -4,9 +4,9 @@
 //! model error and no transition removed by a bound. In a finite space, every state from which time can never
 //! pass leads into one. Engines test states as they expand them and report the cheapest state of any trap.
 //!
-//! An `action` never holds up a tick, so a cycle of actions alone is no error. It is no liveness violation either,
-//! because a fair loop lets time pass (`action-repeats-at-once`). Nothing forces an action to happen
-//! (`action-never-happens`), except where it is the only exit from a zero-time cycle of handlers or operations.
+//! A *tick* is the transition that advances time. An `action` never keeps a tick from happening, so a cycle of actions alone is not
+//! an error. It is not a liveness violation either, because a fair loop lets time pass (`action-repeats-at-once`). Nothing forces
+//! an action to happen (`action-never-happens`), except where it is the only exit from a zero-time cycle of handlers or operations.
 
 use std::collections::HashSet;
 use std::hash::Hash;
@@ -29,7 +29,8 @@ const MAX_CACHED: usize = 1 << 16;
 /// Tests states for membership in a trap.
 #[derive(Debug)]
 pub struct Traps<S> {
-    /// States known to be in no trap. Without it, a long zero-time chain would take quadratic time.
+    /// The states that are known not to be in a trap. Without this cache, a long chain of steps that take no time would need
+    /// quadratic time.
     outside: Mutex<HashSet<S>>,
 }
 
@@ -54,6 +55,7 @@ impl<S: Clone + Eq + Hash> Traps<S> {
         let mut parents = vec![None];
         let mut edges = Vec::new();
         let mut stack = vec![0];
+        // The loop explores everything that `start` can reach. Unless that is a trap, it ends with states that cannot be in a trap.
         let cleared: Vec<usize> = loop {
             let Some(from) = stack.pop() else {
                 match transient(states.len(), &edges) {
@@ -85,7 +87,7 @@ impl<S: Clone + Eq + Hash> Traps<S> {
     }
 }
 
-/// The number of each vertex's strongly connected component. There are at least that many `vertices`.
+/// Returns the number of each vertex's strongly connected component. The graph has at least `vertices` vertices.
 pub fn components(vertices: usize, edges: impl Iterator<Item = (usize, usize)>) -> Vec<usize> {
     let mut graph = DiGraph::<(), (), usize>::from_edges(edges);
     while graph.node_count() < vertices {

@@ -1,4 +1,8 @@
 //! The variables that a step changes, under the model's names.
+//!
+//! The *journal* of a step lists the reads (`Load`) and writes (`Store`) of variables that the step makes, in order. A *location*
+//! is a variable, or an entry or field in it. A `Frame` is the state between two steps of the trace. A value is *dead*, and is
+//! forgotten, if no code can read it any more.
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Instruction, Program, ServiceId, Type, Variable};
@@ -40,7 +44,8 @@ impl Trace {
     }
 }
 
-/// The changes at a service, server by server, without its protected values. Time only changes what it ends.
+/// The changes at a service, server by server, without the data that the lock protects. If the step only moves clocks, only the
+/// timers and leases that it ends are listed.
 pub(crate) fn of_service(
     trace: &Trace,
     position: usize,

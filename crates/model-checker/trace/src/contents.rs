@@ -1,4 +1,8 @@
 //! Tracks the contents that a trace shows for each protected value: at the servers, and in each thread and message.
+//!
+//! A *protected value* is data whose reads and writes the properties follow. The search does not store its contents, so this module
+//! reconstructs them for display: each write appends the writer's name to the contents from which it was computed, its *basis*.
+//! *Observations* and *signals* are what a step reports about its reads, writes and messages.
 
 use std::collections::BTreeSet;
 
@@ -9,6 +13,7 @@ use fencepost_semantics::interpreter::{Observation, Provenance};
 use super::value::appended;
 use super::{DataValue, Frame};
 
+/// What one thread or message knows: the contents of each protected value, or `None` if it does not know them.
 type Memory = Vec<Option<DataValue>>;
 
 /// Follows one step.
@@ -52,7 +57,8 @@ impl Tracker<'_> {
         &mut self.now.memory[usize::from(thread)]
     }
 
-    /// A value that is known from one replica is known for all. Of several answers, the longest is the newest.
+    /// Records the contents that a thread has learned. A value that is known from one replica is known for all replicas. Of several
+    /// responses, the longest is the newest.
     fn learn(&mut self, thread: ThreadId, data: DataId, value: Option<&DataValue>) {
         for replica in self.program.replicas(data) {
             let is_first = self.answered.insert((thread, replica));
@@ -122,7 +128,7 @@ impl Tracker<'_> {
             Signal::CallEnds(_) => self.answered.clear(),
             Signal::ReplyCarries(thread, snapshot) | Signal::NoticeCarries(thread, snapshot) => {
                 let mut value = self.now.values[usize::from(snapshot.data)].clone();
-                // The contents of an outdated snapshot are not recorded. It lacks at least the latest write.
+                // The contents of an outdated snapshot are not recorded. At least the latest write is missing from it.
                 if !snapshot.is_current {
                     value.pop();
                 }

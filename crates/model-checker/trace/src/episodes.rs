@@ -2,6 +2,9 @@
 //!
 //! Loops with different periods interleave irregularly, so rounds are not matched as sequences. Instead, steps are
 //! classified by what they do. The first and last step of each class stand alone, and those in between are counted.
+//!
+//! A *timed* trace has real durations instead of ticks. A *busy loop* is a cycle that one thread can run alone, such as polling,
+//! and a *round* is one pass through that cycle. An *episode* is a range of steps that is shown as one line.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -21,7 +24,7 @@ impl Step {
         self.event.as_time().is_some() && self.seen.is_empty() && self.violated.is_empty()
     }
 
-    /// Equal for steps that differ only in times and values.
+    /// The class of the step, which is equal for steps that differ only in times and values.
     fn class(&self, program: &Program) -> impl Eq + Hash {
         let (link, event) = match self.event {
             Event::Deliver {
@@ -52,8 +55,8 @@ impl Step {
 }
 
 impl Trace {
-    /// Partitions the steps into ranges that are each shown as one: a single step, a wait, or repeated steps. None
-    /// spans the start of the loop. A tick trace has only single steps.
+    /// Partitions the steps into ranges that are each shown as one line: a single step, a wait, or repeated steps. No range spans
+    /// the start of the counterexample's loop. A trace in ticks has only single steps.
     #[must_use]
     pub fn episodes(&self) -> Vec<Range<usize>> {
         let positions: Vec<_> = (0..self.steps.len()).collect();
@@ -120,7 +123,7 @@ impl Trace {
             .collect()
     }
 
-    /// How often the steps at these positions happen. One of a round that repeats counts for each repetition too.
+    /// How often the steps at these positions happen. A step in a round that repeats also counts once for each repetition.
     pub(crate) fn occurrences(&self, positions: &[usize]) -> u64 {
         let repetitions = self.steps.iter().enumerate().filter_map(|(end, step)| {
             let time = step.event.as_repetition()?.unsigned_abs();

@@ -4,9 +4,9 @@
 //!
 //! A *location* is a state of the model without the ages of its timers, and an *edge* is a step from one location to the next. An
 //! *action* is an event before its choices are made, and each way of making them gives an edge. An action's *guard* is the timer
-//! whose end it waits for. A timer's *window* is the range of ages at which the timer can end. A *half-open* timer is a lease,
-//! which is no longer valid at the instant at which it ends. In this file, a *clock* of a zone is the age of one timer. A thread in
-//! a *busy loop*, such as polling, has no deadline for its next step.
+//! whose end it waits for. A timer's *window* is the range of ages at which the timer can end. A *half-open* timer, such as a
+//! lease, expires before all other events of the same instant. In this file, a *clock* of a zone is the age of one timer. A thread
+//! in a *busy loop*, such as polling, can have its deadline for the next step *lifted* (ignored).
 
 use std::borrow::Cow;
 use std::ops::Range;

@@ -3,7 +3,7 @@
 //! A *difference constraint* says that one event happens at least some time after another event. Each timer gives such constraints:
 //! the edge that waits for it cannot come too early, and no edge can come after its deadline. A deadline is *lifted* (ignored)
 //! while its thread is in a busy loop, such as polling. A *repetition* is one edge that stands for many rounds of such loops. A
-//! *half-open* timer is a lease, which is no longer valid at the instant at which it ends.
+//! *half-open* timer, such as a lease, expires before all other events of the same instant.
 
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::Nanos;

@@ -1,4 +1,9 @@
 //! The conditions under which a thread, handler, blocked operation or pause is enabled.
+//!
+//! An event is *enabled* if it can happen next. Time passes in *ticks*. A thread's `acted` flag says that it has taken a step in
+//! the current tick, and `left` counts down its current wait or timeout. An *urgent* event must happen before the tick can end. A
+//! *handler* is client code that runs when a notification (a *notice*) arrives. A *blocked operation* is server code that waits
+//! before it replies. An *instant* network has no message delay.
 
 use fencepost_language::program::{
     ClientId, Expr, Instruction, PauseTarget, Program, ServerId, ServiceId, ThreadId,
@@ -20,10 +25,12 @@ impl State {
         !self.threads[id].acted && self.can_act(program, id)
     }
 
+    /// Whether a thread must take its next step in time: it neither runs at any pace nor is at an unbounded wait.
     pub(super) fn has_deadline(&self, program: &Program, id: ThreadId) -> bool {
         !program.kind_of_thread(id).any_pace && !self.is_free(program, id)
     }
 
+    /// Whether a thread is running, is not paused, and may still take a step in this tick.
     fn is_awake(&self, program: &Program, id: ThreadId) -> bool {
         let thread = &self.threads[id];
         thread.running
@@ -45,6 +52,7 @@ impl State {
         program.codes[code].lines.get(usize::from(pc))
     }
 
+    /// Whether a thread is awake, and whatever its current instruction waits for has happened.
     pub(super) fn can_act(&self, program: &Program, id: ThreadId) -> bool {
         let thread = &self.threads[id];
         if !self.is_awake(program, id) {
@@ -129,7 +137,7 @@ impl State {
         }
     }
 
-    /// `Some(is_urgent)` if the blocked operation at this position of a call can resume.
+    /// If the blocked operation at this position of a call can resume, returns whether that is urgent. Otherwise returns `None`.
     pub(super) fn can_proceed(&self, program: &Program, id: ThreadId, at: usize) -> Option<bool> {
         let thread = &self.threads[id];
         let Some(Instruction::Call(call)) = self.line(program, id) else {
@@ -142,7 +150,7 @@ impl State {
         self.can_resume(program, call.service, call.operation, *server, id, pending)
     }
 
-    /// `Some(is_urgent)` if a blocked operation can resume.
+    /// If a blocked operation can resume, returns whether that is urgent. Otherwise returns `None`.
     pub(super) fn can_resume(
         &self,
         program: &Program,
@@ -176,6 +184,7 @@ impl State {
         }
     }
 
+    /// Whether a client that is not paused has received this notification.
     pub(super) fn can_handle(&self, program: &Program, client: ClientId, notice: u8) -> bool {
         let targets = program.pauses_of_client(client);
         let is_paused = self.paused.iter().any(|it| targets.contains(&it.of));
@@ -211,7 +220,7 @@ fn evaluated(program: &Program, state: &State, mut frame: Frame, condition: &Exp
     run.is_true(&mut frame, condition).unwrap_or(true)
 }
 
-/// The first matching pause rule with budget left.
+/// The index of the first pause rule that covers this target and has pauses left.
 pub(super) fn pause_rule(program: &Program, state: &State, of: PauseTarget) -> Option<usize> {
     let rules = program.adversary.pauses.iter().zip(&state.pauses_left);
     rules

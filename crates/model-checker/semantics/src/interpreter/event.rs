@@ -1,6 +1,10 @@
 //! Events: the transition labels of the interpreter. A state and an event determine the successor.
 //!
 //! Where the model allows several outcomes, the event's *nondeterministic choices* record which outcome was taken.
+//!
+//! Time normally passes in discrete *ticks*. A *timed* program uses real durations instead of ticks. A *blocked operation* is
+//! server code that waits before it replies. A *binder* is a parameter of a server's action or fault, such as the client that it
+//! concerns. A *busy loop* is a cycle that one thread can run alone, such as polling, and a *round* is one pass through that cycle.
 
 use std::iter::{RepeatN, repeat_n};
 
@@ -170,8 +174,7 @@ impl Event {
         }
     }
 
-    /// The events that the interpreter executes for this one. In a program in ticks, a trace can fold idle ticks
-    /// into a delay.
+    /// The events that the interpreter executes for this event. In a program in ticks, a trace can fold idle ticks into a delay.
     pub fn unfolded(&self, program: &Program) -> RepeatN<Event> {
         match self.as_time() {
             Some(TimeEvent::Delay(ticks)) if program.timing.is_none() => {

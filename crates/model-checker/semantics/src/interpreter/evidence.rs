@@ -1,4 +1,8 @@
 //! Replays a path to say why it violates a user property, or reaches a goal.
+//!
+//! A *user property* is a property that the model states itself. It is an assertion, an invariant, a *goal* (a condition that
+//! should be reachable) or a *response* (after a trigger, a condition must become true). A property has an *instance* for each
+//! value of its parameters, and an instance of a response is *pending* from its trigger until its condition is true.
 
 use std::sync::Arc;
 
@@ -108,7 +112,7 @@ fn of_condition(product: &Product, mut nodes: &[ProductState]) -> Option<Evidenc
     if let PropertyKind::Response(Some(_)) = property.kind {
         nodes = nodes.split_last()?.1; // The last tick is already too late.
     }
-    // The instance that has been pending longest.
+    // Chooses the instance that has been pending longest. The status of an instance is 0 while it is not pending.
     let since = |instance: usize| {
         nodes
             .iter()

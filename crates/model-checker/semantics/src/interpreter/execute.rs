@@ -1,4 +1,8 @@
 //! Executes one event, with given choices or with each combination of them.
+//!
+//! A *choice* selects one of several outcomes that the model allows, and a *script* is the list of choices for one execution of an
+//! event. *Observations* and *signals* are what the event reports to the monitors of the properties. A *cutoff* is a reason why a
+//! search may have missed executions or violations, such as a full connection.
 
 use std::borrow::Cow;
 use std::mem::take;
@@ -20,7 +24,7 @@ use crate::cancel;
 /// The result of an event, and its signals with the number of observations before each.
 pub(super) type Executed = (Successor, Vec<(usize, Signal)>);
 
-/// Few events have more outcomes.
+/// The most spare states that a workspace keeps. Few events have more outcomes than this.
 const MAX_SPARES: usize = 8;
 
 /// What a caller that executes many events of one program keeps between them, to save work.
@@ -58,8 +62,8 @@ impl Workspace {
 }
 
 impl Interpreter {
-    /// Executes an event once per combination of its choices, except those that exceed a bound. Returns whether a
-    /// fault-free one did.
+    /// Executes an event once for each combination of its choices, and visits every outcome that does not exceed a bound. Returns
+    /// whether an outcome without faults has exceeded a bound.
     pub(super) fn each_outcome(
         &self,
         state: &State,
@@ -159,7 +163,8 @@ impl Run<'_> {
         self.settle()
     }
 
-    /// Executes an event without updating the beliefs and deadlines that follow from the state.
+    /// Executes an event without updating what follows from the state: the deadlines, and which clients believe that they hold a
+    /// lock.
     pub(super) fn perform(&mut self, event: &Event) -> Fallible<()> {
         match *event {
             Event::Resume(of) => self.resume(of),

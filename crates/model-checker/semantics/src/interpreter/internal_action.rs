@@ -1,4 +1,8 @@
 //! Guards, execution and deadlines of internal server actions (`when`) and declared faults.
+//!
+//! An *internal action* is code that a server runs without a request, and a *declared fault* is a `fault` block of the model. The
+//! *guard* is the condition that enables either. Their *binders* are parameters, such as a client. An *instance* is an action or
+//! fault together with its server and a value for each binder.
 
 use fencepost_language::program::{CodeId, Domain, Expr, Machine};
 
@@ -31,7 +35,7 @@ impl Run<'_> {
         }
     }
 
-    /// Whether the server is up; for a service-wide instance, whether any is.
+    /// Whether the instance's server is up. For an instance of the whole service, whether any of its servers is up.
     fn is_up(&self, instance: &Instance, of_each_server: bool) -> bool {
         let is_up = |server| self.state.is_up(Machine::Server(instance.service, server));
         let servers = self.program().services[instance.service].servers;
@@ -106,7 +110,7 @@ impl Run<'_> {
         self.run_server_code(&mut frame, None, 0, false).map(|_| ())
     }
 
-    /// Starts the deadline of each newly enabled action, and clears those of disabled ones.
+    /// Starts the deadline of each newly enabled action, and clears the deadlines of disabled actions.
     pub(super) fn count_down(&mut self) -> Fallible<()> {
         for service in self.program().services.keys() {
             if self.program().services[service]

@@ -1,4 +1,7 @@
 //! The names and values of the variables that an expression reads, for counterexamples.
+//!
+//! Each such pair of a name and a value, both as text, is a *reading*. An *instant* or *stamp* is a stored reading of a clock. A
+//! *timed* program uses real durations instead of ticks.
 
 use fencepost_document::duration::format;
 use fencepost_language::program::operands::Operand;
@@ -8,7 +11,7 @@ use super::run::{Frame, Run};
 use super::state::Value;
 
 impl Run<'_> {
-    /// In source order, without duplicates. Entries with an invalid index are left out.
+    /// Returns the readings of an expression in source order, without duplicates. Table entries with an invalid index are left out.
     pub(super) fn readings(&mut self, frame: &mut Frame, expr: &Expr) -> Vec<(String, String)> {
         let (mut readings, mut bound) = (Vec::new(), Vec::new());
         for part in expr.subexpressions() {
@@ -113,7 +116,7 @@ impl Run<'_> {
     }
 }
 
-/// An id, by the client for which it was made: "B's id 1".
+/// Describes an id by the client for which it was made: "B's id 1".
 #[must_use]
 pub fn describe_id(program: &Program, pool: u16, number: u16) -> String {
     match program.clients.raw.get(usize::from(pool)) {
@@ -122,7 +125,7 @@ pub fn describe_id(program: &Program, pool: u16, number: u16) -> String {
     }
 }
 
-/// An instant, by its distance from the true time: "now + 3".
+/// Describes an instant by its distance from the true time: "now + 3".
 #[must_use]
 pub fn describe_instant(ty: &Type, offset: i32) -> String {
     let text = match offset {

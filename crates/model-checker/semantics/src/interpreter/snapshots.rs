@@ -1,5 +1,12 @@
-//! Snapshots and versions of protected values. Each records only whether it is current, or else during which
-//! requests it was, so a write visits them all.
+//! Keeps track of which copies of the protected values are out of date.
+//!
+//! A *protected value* is data whose reads and writes the properties follow. A *snapshot* is a copy of it in a variable, and a
+//! *version* identifies one of its states. Each snapshot or version records only whether it is current, or else during which
+//! requests it was current, so a write has to visit them all.
+//!
+//! *Marks* record those requests, with one bit for each thread that needs it. A write sets all marks of the snapshots that it
+//! outdates, and a thread clears its own mark when it begins a request. A set mark therefore means that the snapshot was still
+//! current during that thread's request.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +16,7 @@ use super::run::{Frame, Run};
 use super::signal::{Signal, SnapshotOf};
 use super::state::{Reply, State, Value};
 
-/// The snapshots in some values, outdated ones first. `mark` is that of the thread which takes them.
+/// Returns the snapshots in some values, with the outdated snapshots first. `mark` is the mark of the thread that takes them.
 pub(super) fn snapshots_in<'a>(
     values: impl IntoIterator<Item = (&'a Type, &'a Value)>,
     mark: u8,
@@ -99,7 +106,7 @@ impl Run<'_> {
     }
 }
 
-/// Visits the value, the currency and the marks of a snapshot or version.
+/// A function that visits a snapshot or version. It gets the protected value, whether the snapshot is current, and its marks.
 type Visit<'a> = dyn Fn(DataId, &mut bool, &mut u8) + 'a;
 
 /// Outdates the snapshots and versions of a protected value.

@@ -1,5 +1,9 @@
 //! Discrete time: the tick, which counts down timers, leases and delays, and the start and end of
 //! pauses.
+//!
+//! A *tick* is the model's unit of time. A *countdown* holds the number of ticks that are left, and is 0 once it has expired. A
+//! thread is *due* if it must take a step before the tick can end. In a *timed* program, which uses real durations, a countdown
+//! holds a *handle* that refers to a timer instead.
 
 use fencepost_language::program::{ClientId, LockId, PauseTarget, Ticks, Type};
 
@@ -75,6 +79,7 @@ impl Run<'_> {
     }
 }
 
+/// The time that has passed for the countdowns on one clock.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Elapsed {
     /// Ticks on the local clock; negative for a backward jump.
@@ -86,7 +91,7 @@ pub(super) struct Elapsed {
 }
 
 impl Elapsed {
-    /// Advances a countdown. An expired one stays expired.
+    /// Advances a countdown. An expired countdown stays expired.
     pub(super) fn off(self, left: Ticks) -> Ticks {
         match left {
             0 => 0,
@@ -96,7 +101,8 @@ impl Elapsed {
     }
 }
 
-/// The first lock of a variable, the position of a field in it, and the client that the field named.
+/// A lease that has expired: the first lock of its variable, the position of the field in that variable, and the client that had
+/// the lease.
 pub(super) type ExpiredField = (LockId, usize, ClientId);
 
 /// Advances the timers within a value and collects the locks that expire.

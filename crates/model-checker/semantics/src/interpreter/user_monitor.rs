@@ -3,6 +3,11 @@
 //! Its memory is one status per instance, then the history variables. The status of an invariant or
 //! goal is 1 while the state is a counterexample or witness. That of a response is 0 unless it is
 //! pending, and then 1 plus the ticks that remain.
+//!
+//! A *monitor* watches an execution and detects violations. The property is an invariant, a *goal* (a condition that should be
+//! reachable) or a *response* (after a trigger, a condition must become true). It has an *instance* for each value of its
+//! parameters. A *history variable*, or `Ghost`, remembers something that the model's state does not have: whether a client
+//! believes that it holds a lock, or whether a thread is at a label.
 
 use fencepost_language::program::properties::{Ghost, NamedProperty, PropertyKind};
 use fencepost_language::program::{Machine, Program};
@@ -70,6 +75,7 @@ impl<'a> UserMonitor<'a> {
                 }
                 PropertyKind::Response(_) => {}
                 kind => {
+                    // A goal is found when its condition is true, and an invariant is violated when its condition is false.
                     let is_found = condition == (kind == PropertyKind::Reachable);
                     violated |= is_found && *status == 0;
                     *status = is_found.into();
@@ -106,6 +112,7 @@ impl<'a> UserMonitor<'a> {
             let change = match ghost {
                 Ghost::Holds(client, lock) => seen
                     .iter()
+                    // Each change is a client, a lock, and whether the client now believes that it holds the lock.
                     .filter_map(belief_change)
                     .rfind(|it| (it.0, it.1) == (*client, *lock))
                     .map(|it| it.2),

@@ -1,6 +1,11 @@
 //! Signals where a thread begins or ceases to be [at work](fencepost_language::analysis::work).
 //!
 //! The monitors remember who is at work. The model's state has only the timer of each thread's own `hold while`.
+//!
+//! A thread is *at work* while it is in the critical section. A *signal* tells the monitors, which detect violations of the
+//! properties, about such a change. The model's annotations cause the changes: `want` asks for a lock, `hold` and `drop` begin and
+//! end the critical section, and `under` says that a thread relies on its client's lock. A *timed belief* comes from `hold while`,
+//! with which a thread believes that it holds the lock as long as a timer runs.
 
 use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, LockId, Pc, Program, ThreadId};
@@ -11,13 +16,14 @@ use super::signal::{Agent, Signal};
 use super::state::TimedBelief;
 
 impl Run<'_> {
+    /// The thread that executes this frame, if its work under the lock can differ from its client's `hold`.
     fn worker(&self, frame: &Frame, lock: LockId) -> Option<ThreadId> {
         let workers = &self.program().annotations.work.workers;
         workers.get(&(frame.code, lock))?;
         self.agent(frame)?.thread()
     }
 
-    /// At a `want`, an `under` or a `drop`.
+    /// Signals the change, if any, that a `want`, an `under` or a `drop` makes to the thread's work.
     pub(super) fn change_work(&mut self, frame: &Frame, pc: Pc, lock: LockId) -> Fallible<()> {
         let change = self
             .program()
@@ -58,7 +64,7 @@ impl Run<'_> {
         }
     }
 
-    /// At the end of a thread.
+    /// Clears the timed beliefs of a thread that has ended.
     pub(super) fn forget_work_timers(&mut self, thread: ThreadId) {
         for (_, believer) in beliefs(self.program(), thread) {
             *self.belief(self.program().client_of(thread), believer) = None;

@@ -1,5 +1,9 @@
 //! Zeno detection for the interpreter: a static test for cycles within a tick, and the error and
 //! path for a state in a [trap](crate::trap).
+//!
+//! A *Zeno* execution takes infinitely many steps without letting time pass. A *trap* is a set of states in which time cannot pass,
+//! and which only a fault can leave. A model that has a trap is reported as a model error. A *node* is a state of the program
+//! together with its monitors.
 
 use fencepost_language::program::{CodeId, Instruction, Pc, Program};
 use indexmap::IndexSet;
@@ -15,7 +19,8 @@ use crate::trap::{MESSAGE, Traps};
 const REMEDY: &str =
     "make one of the repeated steps end the cycle, or let the cycle wait for at least one tick";
 
-/// Whether a program can have a fault-free cycle that holds up the tick. A cycle of `action`s does not.
+/// Whether a program can have a fault-free cycle that keeps the tick from ending. A cycle of `action`s does not count, because an
+/// action need never happen.
 ///
 /// A thread need not step twice in a tick, and a message travels for at least one. That leaves `when` rules, handlers
 /// that can cause another notification, and operations that wait in a loop.

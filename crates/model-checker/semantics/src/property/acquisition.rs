@@ -1,4 +1,9 @@
 //! When a client gets a lock, and which attempts that ends.
+//!
+//! An *attempt* is open from a `want` until the lock is obtained or given up. A *party* is a client, or a thread that competes for
+//! the lock with other threads of its client, its *rivals*. `hold` is the annotation with which a client begins to use the lock.
+//! The *ledger* records the servers' leases, and a client has a *quorum* if it has enough of them. A *footprint* lists the slots of
+//! `memory` that a function reads and writes.
 
 use fencepost_language::program::{ClientId, LockId, ThreadId};
 
@@ -11,11 +16,12 @@ use crate::interpreter::observation::Observation;
 /// What can make a client get a lock.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Acquisition {
-    /// A `hold` that leaves it acting as holder.
+    /// A `hold` after which the party believes that it holds the lock.
     Hold(Party, LockId),
     /// The timer of a `hold while` starts again, which counts if the client has a quorum.
     Timer(Party, LockId),
-    /// A positive answer or a notice, which counts for the locks that it has no `hold` for. An answer names its thread.
+    /// A positive response or a notification, which counts for the locks for which the client has no `hold`. A response names its
+    /// thread.
     Answer(ClientId, Option<ThreadId>),
 }
 
@@ -64,7 +70,7 @@ impl Attempts {
     ) {
         for &Asker { party, lock, .. } in self.affected_by(acquisition) {
             let own = || self.of(party.client, lock).filter(|it| it.party == party);
-            // A client's hold is for all of its threads only if it is not that of one of them.
+            // A client's `hold` counts for all of its threads, unless one of these threads holds the lock itself.
             let is_anothers = matches!(acquisition, Acquisition::Hold(by, _) | Acquisition::Timer(by, _) if by != party)
                 && rivals.any_acts(memory, party.client, lock) == 1;
             let asks = own().any(|it| it.is_open(memory));

@@ -1,5 +1,10 @@
 //! Static applicability of properties: one that nothing in a program could violate is reported as
 //! *not asked*, with a reason, instead of *proved*.
+//!
+//! Each `no_…` method tests for one thing that a property needs. It returns the reason to report if the program does not have that
+//! thing, and `None` otherwise. A *grant* is a period in which the lock service has given the lock to a client. `hold` and `want`
+//! are the annotations with which a client uses and asks for a lock. A *guard* is the lock that protects some data, and a *blind*
+//! write does not depend on an earlier read.
 
 use fencepost_language::analysis::work::{can_release_beside, workers};
 use fencepost_language::program::{
@@ -72,6 +77,7 @@ struct Applicability<'a> {
     uses: Uses<'a>,
 }
 
+/// Returns the reason if the condition is true.
 fn because(is_true: bool, reason: &str) -> Option<String> {
     is_true.then(|| reason.to_owned())
 }

@@ -1,6 +1,10 @@
 //! Ghost state: which threads and handlers have an open attempt for which lock.
 //!
 //! `want` opens an attempt. It lasts until its [`Party`] gets the lock or crashes, or the thread drops it or gives up.
+//!
+//! *Ghost state* is what the checker remembers about an execution, in numbered *slots* that never affect the model. An *agent* is a
+//! thread, or the notification handlers of a client. A thread has *rivals* if other threads of its client also ask for the lock. A
+//! *footprint* lists the slots that a function reads and writes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,7 +39,7 @@ impl From<ClientId> for Party {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Attempts {
     all: Vec<Attempt>,
-    /// The clients and locks that have attempts .
+    /// The parties and locks that have attempts.
     pub(super) askers: Vec<Asker>,
     /// The locks that an agent asks for by calling an operation, if it may do so without an attempt.
     requests: BTreeMap<(Agent, ServiceId, u8), Vec<LockId>>,
@@ -47,6 +51,7 @@ pub(crate) struct Attempt {
     pub(crate) party: Party,
     pub(crate) lock: LockId,
     node: u8,
+    /// The slot that is 1 while the attempt is open.
     pub(super) slot: SlotIndex,
 }
 
@@ -54,6 +59,7 @@ pub(crate) struct Attempt {
 pub(super) struct Asker {
     pub(super) party: Party,
     pub(super) lock: LockId,
+    /// Whether the client's code has a `hold` for the lock.
     pub(super) has_hold: bool,
 }
 
@@ -128,7 +134,7 @@ impl Attempts {
         }
     }
 
-    /// The agent and the locks of a signal that is such a request.
+    /// If a signal is a request that `watch_requests` has listed, returns its agent and the locks that it asks for.
     pub(crate) fn request(&self, signal: &Signal) -> Option<(Agent, &[LockId])> {
         let Signal::Calls(agent, service, operation) = *signal else {
             return None;

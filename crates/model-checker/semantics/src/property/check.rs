@@ -1,4 +1,8 @@
 //! [`CheckId`]: the key of a property in monitors, engines, the oracle and traces, and sets of such keys.
+//!
+//! A *user property* is a property that the model states itself. Among these, a *goal* is a condition that should be reachable, and
+//! a *response* says that a condition must become true after a trigger. A *lasso* is a counterexample to liveness: a path, the
+//! *stem*, followed by a cycle that repeats forever. The *ledger* is the checker's record of the servers' leases.
 
 use fencepost_language::program::Program;
 use serde::de::Error;
@@ -22,7 +26,7 @@ pub enum CheckId {
     UserLiveness,
 }
 
-/// As a number, so that it can be a key in JSON.
+/// A key is serialised as a number, so that it can be a key in JSON.
 impl Serialize for CheckId {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         self.bit().serialize(serializer)
@@ -55,7 +59,7 @@ impl CheckId {
         }
     }
 
-    /// The key of the property that a program is specialised for.
+    /// The key of the property that a program has selected, if any.
     pub fn selected_in(program: &Program) -> Option<CheckId> {
         PropertyId::selected_in(program).map(|id| CheckId::of(program, id))
     }

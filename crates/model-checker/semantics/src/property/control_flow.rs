@@ -1,6 +1,8 @@
 //! Control-flow analyses that decide whether a property applies: reachability, and owner checks before a release.
 //!
-//! Every `can_*` function over-approximates.
+//! An *owner check* is a test that the caller is the client that holds the lock, made before an operation clears the lock.
+//!
+//! Every `can_*` function over-approximates: it may return true for something that no execution does, but never the reverse.
 
 use fencepost_language::program::control_flow::{ends, reach_from, successors};
 use fencepost_language::program::{Code, Expr, Instruction, Place};

@@ -1,5 +1,9 @@
 //! Static analysis of the values that `effect … for` can take, which sizes the `duplicate-effect`
 //! monitor. It over-approximates, and flags what cannot be tracked.
+//!
+//! An *effect* is an external action, such as sending a mail. Its *job* is the value after `for`, and `duplicate-effect` is
+//! violated if an effect happens twice for the same job. The monitor of that property has to remember the jobs that are done, so it
+//! needs to know which values can occur.
 
 use fencepost_language::program::{ClassId, Expr, Instruction, Literal, Place, ServiceId, Type};
 
@@ -30,7 +34,7 @@ pub struct Jobs {
     types: Vec<Type>,
 }
 
-/// The most different numbers that are remembered.
+/// The size of the largest range of numbers that the monitor tracks.
 const MAX_NUMBERS: i32 = 1024;
 
 impl Jobs {

@@ -1,4 +1,7 @@
 //! Allocation, naming and read/write sets of the monitors' slots.
+//!
+//! A *monitor* is a state machine that watches the steps of an execution and detects violations of a property. Its state, called
+//! `memory`, is a list of small numbers, the *slots*. An *observation* is something that a step reports to the monitors.
 
 use fencepost_language::program::{Link, LockId, Machine, Program, ServerId, ThreadId};
 
@@ -56,7 +59,7 @@ pub(crate) fn set(memory: &mut [u16], at: SlotIndex, value: u16) {
 pub struct Footprint {
     /// The slots that the output and the written values depend on.
     pub reads: SlotSet,
-    /// The slots that may change. One that is not also read is always overwritten.
+    /// The slots that may change. A slot that is not also read is always overwritten.
     pub writes: SlotSet,
 }
 

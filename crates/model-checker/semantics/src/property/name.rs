@@ -1,4 +1,9 @@
 //! The list of built-in properties with their names, levels and report sentences.
+//!
+//! A client has a *quorum* if it has valid leases from enough servers, and a *grant* is a period in which it has a quorum. A client
+//! *acts as holder* while it believes that it holds the lock, which can outlast its grant. A *snapshot* is a copy of a stored
+//! value. A *lasso* is a counterexample to liveness: a path, the *stem*, followed by a cycle that repeats forever. The *ledger* is
+//! the checker's record of the servers' leases.
 
 /// A built-in property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

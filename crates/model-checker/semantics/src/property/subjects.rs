@@ -1,6 +1,11 @@
 //! Records whether the subject of a property ever occurs in a search. If it does not, a proof is vacuous.
 //!
 //! This record is not part of the state. Bits are only ever set, so the result does not depend on the order of the search.
+//!
+//! The *subject* of a property is the situation that it is about, such as two clients that compete for a lock. A proof is *vacuous*
+//! if it holds only because that situation never arises. A *grant* is a period in which the lock service has given the lock to a
+//! client. *Rival* threads are threads of one client that compete for the same lock. *Ghost state* is what the checker remembers
+//! about an execution, in numbered *slots* that never affect the model.
 
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
@@ -44,7 +49,7 @@ pub struct Subjects {
     asked: CheckSet,
     sharing: Sharing,
     locks: usize,
-    /// One bit per client.
+    /// A word for each entry of `PROPERTIES` and each lock, with one bit per client.
     clients: Vec<AtomicU64>,
     /// The rival threads that have acted as holder, one bit each.
     rivals: AtomicU64,
@@ -80,7 +85,7 @@ impl Subjects {
     }
 
     fn add(&self, property: Property, lock: LockId, client: ClientId) {
-        // A read alone does not take the cache line from other threads.
+        // The bit is tested before it is set, because a read does not take the cache line away from other threads.
         if let Some(clients) = self.of(property, lock)
             && clients.load(Relaxed) >> u8::from(client) & 1 == 0
         {
@@ -162,8 +167,8 @@ impl Subjects {
         }
     }
 
-    /// The asked properties whose subject has never occurred. What one of a set of `symmetric` clients does, all
-    /// can do, although a reduced search sees it only once.
+    /// The checked properties whose subject has never occurred. If one of a set of `symmetric` clients does something, all of them
+    /// can do it, although a search with symmetry reduction sees it only once.
     #[must_use]
     pub fn absent(&self, symmetric: &[Vec<ClientId>]) -> CheckSet {
         let sets = symmetric.iter().map(|set| {

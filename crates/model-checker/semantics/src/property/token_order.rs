@@ -1,4 +1,8 @@
 //! `token-order`: a later grant carries a token that is not higher.
+//!
+//! A *grant* is a period in which the lock service has given the lock to a client. Its *token* is the fencing token, which the
+//! client *shows* by executing `hold with`. This file has the *monitor* that detects a violation. The monitor keeps its state in
+//! numbered *slots*, and its *footprint* lists the slots that it reads and writes.
 
 use fencepost_language::program::{ClientId, Expr, Instruction, LockId, Program};
 
@@ -13,8 +17,8 @@ use crate::slots::{Owner, SlotType};
 
 /// Remembers the highest token of all grants, lock by lock.
 ///
-/// The token of a grant is the first that its client shows under it, however late. Until then the monitor keeps
-/// the range in which it has to lie. Tokens are stored plus one, so that 0 is none.
+/// The token of a grant is the first token that its client shows under it, however late. Until then the monitor keeps the range in
+/// which the token has to lie. Tokens are stored plus one, so that 0 means no token.
 #[derive(Debug)]
 pub(super) struct TokenOrder {
     locks: Vec<Tokens>,
@@ -23,7 +27,7 @@ pub(super) struct TokenOrder {
 #[derive(Debug)]
 struct Tokens {
     lock: LockId,
-    /// The highest of all, 0 before the first.
+    /// The highest token so far, or 0 before the first token.
     highest: SlotIndex,
     pending: Vec<Pending>,
 }
@@ -44,6 +48,7 @@ impl Pending {
         [self.is_pending, self.floor, self.ceiling]
     }
 
+    /// Sets `is_pending`, `floor` and `ceiling`, in that order.
     fn reset(&self, memory: &mut [u16], values: [u16; 3]) {
         self.slots()
             .into_iter()
@@ -123,7 +128,8 @@ fn kind(program: &Program, tokens: &[&Expr]) -> (u16, SlotType) {
     };
     let known = &program.classes[class];
     if known.ranks {
-        // 0 is none, 1 is a counter that was never raised: both stay.
+        // The value 0 means no token, and 1 is a counter that was never incremented. Neither is renumbered, so the ranks begin at
+        // 2.
         (u16::MAX, SlotType::Rank(class, 2))
     } else {
         (known.bound.saturating_add(1), SlotType::Plain)

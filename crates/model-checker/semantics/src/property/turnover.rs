@@ -3,6 +3,10 @@
 //! With a message delay, a release and the next acquisition can reach one server after the other,
 //! so that the client always has a quorum. That is no leak. Once the servers without a release are
 //! fewer than a quorum, the lock counts as granted anew.
+//!
+//! *Ghost state* is what the checker remembers about an execution, in numbered *slots* that never affect the model. A lock is
+//! *leaked* if a client keeps it forever. A client has a *quorum* if it has leases from enough servers. A *promise* is one server's
+//! lease, and the *ledger* records the promises.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +20,7 @@ use crate::slots::Owner;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Turnover {
-    /// One flag for each server.
+    /// For each lock and client, a slot for each server, which is 1 if the client has released the lock there.
     released: BTreeMap<(LockId, ClientId), Vec<SlotIndex>>,
 }
 
@@ -88,7 +92,7 @@ impl Turnover {
     }
 }
 
-/// Whose promise an observation begins or ends.
+/// The lock and the client of the promise that an observation begins or ends.
 fn subject(seen: &Observation) -> Option<(LockId, ClientId)> {
     match *seen {
         Observation::Granted { lock, client, .. } => Some((lock, client)),

@@ -1,6 +1,10 @@
 //! `unlocked-write`: a write is accepted from a client that holds no live quorum.
 //!
 //! It is tolerated by default: study guide, 6.6, has a run in which it happens harmlessly.
+//!
+//! A client has a *live quorum* if it has valid leases from enough servers, and a *grant* is a period in which it has such a
+//! quorum. The *ledger* is the checker's record of the leases. A *monitor* is a state machine that watches the steps of an
+//! execution and detects violations of a property. A *blind* write does not depend on an earlier read.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +19,7 @@ use super::uses::Uses;
 use crate::interpreter::observation::{Observation, Provenance};
 use crate::slots::Owner;
 
-/// Stateless: the ledger knows whose leases are live.
+/// The monitor of `unlocked-write`. It has no state, because the ledger knows whose leases are live.
 #[derive(Debug)]
 pub(super) struct UnlockedWrite;
 
@@ -43,20 +47,20 @@ impl Monitor for UnlockedWrite {
     }
 }
 
-/// The part of the property that no fence makes harmless: a blind write to a [contested](contested_values) value from a
-/// client that has never had a grant, while another client has the lock or one that excludes it.
+/// The part of the property that fencing cannot make harmless: a blind write to a [contested](contested_values) value from a client
+/// that has never had a grant, while another client has the lock or a lock that excludes it.
 #[derive(Debug)]
 pub(super) struct WriteWithoutGrant {
     contested: BTreeSet<DataId>,
-    /// For each lock, itself and those that it excludes.
+    /// For each lock, that lock and the locks that it excludes.
     families: Vec<Vec<LockId>>,
-    /// For each client, those whose grants count for it.
+    /// For each client, the clients whose grants count for it.
     holders: Vec<Vec<ClientId>>,
     /// For each lock and client, whether it has had a grant.
     was_granted: Vec<Vec<SlotIndex>>,
 }
 
-/// The clients under whose grants a client can write: itself, or those of its node if it has no `hold`.
+/// The clients under whose grants a client can write: the client itself, or the clients of its node if it has no `hold`.
 #[must_use]
 pub fn holders_for(program: &Program, client: ClientId) -> Vec<ClientId> {
     let (uses, mut locks) = (Uses::of(program), program.locks.keys());

@@ -1,4 +1,6 @@
 //! The instructions of one step, each with its source line, and the step's reads and writes.
+//!
+//! The step's *journal* lists those reads and writes in order, and has an entry for each branch that a server evaluates.
 
 use std::ops::Range;
 
@@ -42,7 +44,8 @@ pub(super) struct Executed {
     pub is_first: bool,
     /// The server that evaluates the instruction, if it is a branch in a service's code.
     pub server: Option<(ServiceId, ServerId)>,
-    /// The part of the journal that has its reads. Only a service's branches leave an entry that narrows it.
+    /// The part of the journal that has the instruction's reads. That is the whole journal, except for a branch in a service's
+    /// code, which leaves an entry of its own.
     pub reads: Range<usize>,
 }
 
@@ -67,6 +70,7 @@ impl<'a> Execution<'a> {
     pub(super) fn of(trace: &'a Trace, position: usize, sources: &'a [Source]) -> Execution<'a> {
         let (program, lines) = (trace.program(), &trace.steps[position].lines);
         let journal = trace.journal(position);
+        // For each branch of a service: its code, its server, and the range of the reads that directly precede it in the journal.
         let branches = journal
             .iter()
             .enumerate()

@@ -3,6 +3,9 @@
 //! `execution` relates the lines of a step to its reads and writes, `relevance` selects among them, `effects` and
 //! `values` say what each did, and `blocks` has the text.
 //! All texts are printable, but not escaped for markup.
+//!
+//! A *mark* says that a step of the counterexample executed a line, and what the line did. The *slice* is the set of steps on which
+//! the violation depends. To *fold* steps is to replace a series of similar steps by a count.
 
 mod blocks;
 mod effects;
@@ -73,8 +76,8 @@ struct MarkedStep<'a> {
 }
 
 impl CodeListing {
-    /// Marks the lines on which the violation of `violated` depends. Without a violation, it marks those of the last
-    /// step. `sources` are those of the model.
+    /// Marks the lines on which the violation of `violated` depends. Without a violation, it marks the lines of the last step.
+    /// `sources` are the source texts of the model.
     #[must_use]
     pub fn of(trace: &Trace, violated: Option<CheckId>, sources: &[Source]) -> CodeListing {
         let trace = &*rounded(trace);
@@ -125,8 +128,8 @@ impl CodeListing {
     }
 }
 
-/// Adds the last start of each deciding timer. No step reads the timer of a `hold while`, so the slice
-/// lacks its restarts.
+/// Adds to the slice the last start of each timer that decides the violation. No step reads the timer of a `hold while`, so the
+/// slice does not have its restarts.
 fn with_timers(trace: &Trace, mut slice: Slice) -> Slice {
     for period in timers::deciding(trace, Some(&slice.steps)) {
         if period.started < slice.length {
@@ -167,7 +170,7 @@ fn fold<'a>(
     kept
 }
 
-/// What precedes a step and has no mark of its own.
+/// Describes what precedes a step and has no mark of its own: a pause, or similar steps that were folded.
 fn history(trace: &Trace, step: &MarkedStep<'_>) -> impl Iterator<Item = String> {
     let (program, position) = (trace.program(), step.execution.position);
     let follows_pause = matches!(trace.steps[position].event, Event::Act { thread, .. } if {

@@ -1,4 +1,7 @@
 //! The values that an instruction reads and assigns, taken from the journal of its step.
+//!
+//! The *journal* lists the reads (`Load`) and writes (`Store`) of variables that a step makes, in order. A *location* is a
+//! variable, or an entry or field in it.
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Base, CodeId, Expr, Pc, ServerId, ServiceId};
@@ -10,12 +13,12 @@ use crate::details::Binding;
 use crate::narrate::grouped;
 use crate::{calls, changes, variables};
 
-/// A text, and the server that it is about.
+/// A text to show beside a line of code, and the server that the text is about, if any.
 pub(super) type Effect = (String, Option<(ServiceId, ServerId)>);
 
 impl Execution<'_> {
-    /// The variables of an expression as "name = value". Without an instruction, it is the guard of a rule. The journal
-    /// does not say which instruction reads, so a location is left out if it can have had different values.
+    /// Describes the variables of an expression as "name = value". If `of` is `None`, the expression is the guard of a rule. The
+    /// journal does not say which instruction reads, so a location is left out if it can have had different values.
     pub(super) fn values(&self, code: CodeId, expr: &Expr, of: Option<&Executed>) -> Vec<Effect> {
         let reads = of.map_or(0..self.journal.len(), |it| it.reads.clone());
         let server = of.and_then(|it| it.server);

@@ -1,4 +1,7 @@
-//! The step that gave a variable its value.
+//! Finds the step that gave a variable its value, for the explanation of a counterexample.
+//!
+//! A *location* is a variable, or an entry or field in it. A step's *journal* lists the reads and writes that the step makes. A
+//! `Fact` is one sentence of the explanation.
 
 use fencepost_language::program::{CodeId, Pc, Type};
 use fencepost_semantics::interpreter::journal::{Entry, Location};
@@ -16,7 +19,7 @@ pub(super) struct Assignment {
 }
 
 impl Assignment {
-    /// A step's last one to a part of a location, unless the step leaves that part as it was.
+    /// Returns a step's last assignment to a part of a location, unless the step leaves that part as it was.
     pub(super) fn in_step(
         context: &Context<'_>,
         position: usize,
@@ -41,7 +44,7 @@ impl Assignment {
         })
     }
 
-    /// The last one before a step, unless a restart has undone it.
+    /// Returns the last assignment to a location before the step `end`, unless a restart has undone it.
     pub(super) fn before(
         context: &Context<'_>,
         end: usize,
@@ -53,6 +56,7 @@ impl Assignment {
         last.filter(|it| it.holds_before(context, end))
     }
 
+    /// Whether the location has the assigned value just before the step at `position`.
     fn holds_before(&self, context: &Context<'_>, position: usize) -> bool {
         let now = context.trace.before(position);
         changes::content(context.program, now, &self.location)
@@ -94,7 +98,7 @@ impl Assignment {
     }
 }
 
-/// "A" for the grant "A (3 ticks left)".
+/// Removes the remaining lease from the description of a grant, so that "A (3 ticks left)" becomes "A".
 pub(super) fn without_lease(ty: &Type, value: String) -> String {
     match (ty, value.rsplit_once(" (")) {
         (Type::Grant(_), Some((holder, _))) => holder.to_owned(),

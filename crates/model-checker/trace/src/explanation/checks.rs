@@ -1,4 +1,9 @@
 //! The checks that let a violation happen, each with the assignment that decided it.
+//!
+//! A *check* is a test in the model's code, such as the comparison of a fencing token. Each result is a `Fact`, one sentence of the
+//! explanation of a counterexample, and its `Rank` says what part it plays there. The *witness* names the steps that form the
+//! violation, and a *party* is a client that is involved in it. The *slice* is the set of steps on which the violation depends. The
+//! *library* is the built-in code of a storage.
 
 use fencepost_language::program::Instruction;
 use fencepost_oracle::{OutdatedUse, Witness};
@@ -22,6 +27,7 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, parties: &[Party])
         Witness::LostUpdate(it) | Witness::StaleRead(it) => outdated_read(context, it, &parties[0]),
         _ => None,
     };
+    // Adds how the request at `position` was decided, and the last write since `since` to what its test reads.
     let mut passes = |position, since| {
         let write = Test::of_request(context, position).and_then(|it| it.last_write(since));
         facts.extend(
@@ -76,7 +82,7 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, parties: &[Party])
     facts
 }
 
-/// The check after which a client takes the lock from a party, or gets it when a delay after the loss is over.
+/// Describes the check after which a client takes the lock from a party, or gets the lock when a delay after the loss is over.
 fn takeover(context: &Context<'_>, party: &Party, all: &[Party]) -> Option<Fact> {
     let lost = party.lost.filter(|_| !context.has_storage())?;
     let is_foreign = context.trace.steps[lost].client(context.program) != Some(party.client);
@@ -93,7 +99,7 @@ fn takeover(context: &Context<'_>, party: &Party, all: &[Party]) -> Option<Fact>
         })
 }
 
-/// How the operation that a step executes decides, or that it has no test.
+/// Describes how the operation that a step executes decides, or says that the operation has no test.
 fn decision(context: &Context<'_>, position: usize, rank: Rank) -> Option<Fact> {
     // The library's other tests only keep track of jobs.
     let is_of_library = context.reaches_storage(position);
@@ -110,7 +116,7 @@ fn decision(context: &Context<'_>, position: usize, rank: Rank) -> Option<Fact> 
     Some(Fact::new(rank, position, text).of_access(is_of_library))
 }
 
-/// The answer of an operation with the test before it, unless its servers disagree.
+/// Describes the response of an operation and the test before it. Returns `None` if the operation's servers disagree.
 fn answer(context: &Context<'_>, test: Test<'_>) -> Option<String> {
     let result = match context.all_answer(test.position, Response::Yes) {
         true if test.can_refuse() => "passes",

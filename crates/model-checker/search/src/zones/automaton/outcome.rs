@@ -61,7 +61,7 @@ pub(super) struct Label {
     pub(super) event: Event,
     /// The thread that the event wakes up, if any.
     pub(super) wakes: Option<ThreadId>,
-    /// The step that the woken thread takes in the same edge, if its wake-up is merged with that step.
+    /// The step or pause that is merged with that wake-up, if any.
     pub(super) then: Option<Event>,
     /// A hash of the lines that were executed.
     pub(super) code: u64,

@@ -1,7 +1,11 @@
 //! The distances between the clocks whose readings a timed program compares.
 //!
-//! The `ahead` of such a clock's state is the signed index of its initial offset, plus [`STRIDE`] times the position
-//! of its current setting among its own.
+//! A *timed* program uses real durations instead of ticks. A clock can start with an *offset* from true time, can *drift* (run at
+//! another rate), and can jump. A *setting* is a clock together with the number of times that it has jumped forwards and backwards.
+//! The clock `None` is true time.
+//!
+//! The field `ahead` of such a clock's state encodes two numbers. It is the signed index of the clock's initial offset in the
+//! program's durations, plus [`STRIDE`] times the position of the current setting among that clock's settings.
 
 use fencepost_language::program::Program;
 use fencepost_language::program::stamps::{Precision, Setting};
@@ -26,6 +30,7 @@ impl Skews<'_> {
     /// The index of a clock's offset, and the position of its setting.
     fn decode(&self, clock: Option<u8>) -> (i32, i32) {
         let ahead = clock.map_or(0, |it| self.state.all[usize::from(it)].ahead);
+        // The index of the offset can be negative, so the position is rounded to the nearest multiple of the stride.
         let position = (ahead + STRIDE / 2) / STRIDE;
         (ahead - position * STRIDE, position)
     }

@@ -1,6 +1,11 @@
 //! Symmetry reduction for timed programs: renames interchangeable clients and servers into a standard order.
 //!
 //! Renaming moves the timers with their ages, so the caller can see where each one went.
+//!
+//! A *timed* program uses real durations instead of ticks. States that differ only in the names of interchangeable clients or
+//! servers behave alike, so a search needs only one of them. A *class* is a set of interchangeable clients or servers, and a
+//! *transposition* exchanges two of its members. The standard order sorts the members by their *signature*, a hash of what the
+//! state says about a member regardless of its name. A *product* is a program together with the monitors that detect violations.
 
 use fencepost_language::program::{ClientId, Domain, ServiceId, ThreadId};
 use smallvec::SmallVec;
@@ -52,15 +57,17 @@ pub struct Symmetry {
 struct Class {
     domain: Domain,
     members: Vec<u8>,
-    /// Where its transpositions start. They are ordered by their later member, then by their earlier one.
+    /// The number of the class's first transposition. Its transpositions are ordered by their later member, and then by their
+    /// earlier member.
     first: usize,
 }
 
 impl Symmetry {
-    /// `None` if nothing can be renamed. Liveness marks and facts name clients, so renaming those changes them.
+    /// Returns `None` if nothing can be renamed. The marks and facts that liveness properties test name clients, so renaming the
+    /// clients changes them.
     pub fn new(product: &Product, alike: &Interchangeable) -> Option<Symmetry> {
         let program = &*product.world.program;
-        // User properties and the sides of a partition have no renaming.
+        // No renaming is implemented for user properties or for the sides of a partition.
         if program.properties.selected.is_some() || program.adversary.partitions().is_some() {
             return None;
         }

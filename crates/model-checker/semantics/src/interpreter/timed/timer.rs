@@ -1,6 +1,11 @@
-//! Running timers, and the countdowns that refer to them.
+//! Running timers, and the countdowns that refer to them, in a program with real durations.
 //!
-//! A countdown holds 0, the index of a duration, an [`interval`], or the handle of a timer.
+//! A *countdown* is a number in the state that stands for a wait, a lease or a `timer` variable. It holds 0 if nothing runs. If it
+//! has just started, it holds the index of a duration, or an [`interval`] between two durations. Afterwards it holds a *handle*,
+//! which refers to a timer by its position in the state's list.
+//!
+//! *True time* is the time of a clock that neither drifts nor jumps. The *monitors* detect violations of the properties, and their
+//! *ledger* records the leases. A *promise* is one server's lease to one client.
 
 use std::hash::{Hash, Hasher};
 
@@ -122,7 +127,7 @@ impl Site {
         matches!(self, Site::Threshold { .. } | Site::Remainder { .. })
     }
 
-    /// Whether a timer with this site has to end before the next one in the list, whatever the rate of their clock.
+    /// Whether a timer with this site has to end before the next timer in the list, whatever the rate of their clock.
     pub(super) fn precedes(self, next: Site) -> bool {
         match (self, next) {
             (

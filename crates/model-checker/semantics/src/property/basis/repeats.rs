@@ -1,7 +1,12 @@
-//! Which requests are copies of one write `from` a snapshot, and whether a server's current version is that write.
+//! Tracks which requests are copies of one write `from` a snapshot, and whether a server's current version is that write.
 //!
-//! The first copy outdates the snapshot, but a further one loses nothing. Copies come from the network, or from a thread
-//! that makes the same call again after it has failed.
+//! A *snapshot* is a copy of a stored value in a variable. The first copy of a write makes its snapshot out of date, so a further
+//! copy would look like a lost update, although it loses nothing. Copies come from the network, or from a thread that makes the
+//! same call again after the call has failed.
+//!
+//! A *party* is a thread or a message in flight. Both are identified by a `ThreadId`. The information is kept in numbered *slots*
+//! of the monitors, which never affect the model. The code computes with `Term`s instead of branching on slots: 0 is false,
+//! `x.is(0)` negates `x`, and `c.choose(a, b)` is a conditional.
 
 use std::collections::BTreeMap;
 
@@ -35,7 +40,7 @@ pub(super) struct Repeats {
 }
 
 impl Repeats {
-    /// `None` if the thread's writes have no copies.
+    /// Returns `None` if the thread's writes have no copies.
     pub(super) fn new(
         program: &Program,
         uses: &Uses<'_>,
@@ -178,6 +183,7 @@ impl Repeats {
         match *signal {
             Signal::Issues(thread, 0) if thread == self.thread => self.clear(store, thread),
             Signal::Issues(thread, number) if thread == self.thread => {
+                // What is known about the thread's write is kept only if the thread issues the same write again.
                 for slot in self.slots(thread) {
                     store.set(slot, store.get(self.number).is(number).and(store.get(slot)));
                 }

@@ -2,6 +2,10 @@
 //!
 //! The monitor is a sequence of assignments without branches. So the same code updates a state, finds its own read
 //! and write sets, and prints itself for an export.
+//!
+//! The *basis* of a write is the version from which it was computed, and the basis monitor tracks it to detect lost updates and
+//! stale reads. Its memory consists of numbered *slots*. With `u16` terms the code computes values, and with `Dependencies` it
+//! computes its *footprint*, the slots that it reads and writes.
 
 use crate::property::layout::Footprint;
 
@@ -31,7 +35,7 @@ pub trait Term: Clone {
     }
 }
 
-/// Numbered slots. A term may be evaluated as late as its assignment, so none is used after a slot in it has changed.
+/// Numbered slots. A term may be evaluated as late as its assignment, so a term must not be used after a slot in it has changed.
 pub trait Store {
     /// What a slot holds.
     type Term: Term;

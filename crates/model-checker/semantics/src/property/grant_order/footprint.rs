@@ -1,4 +1,12 @@
 //! The slots that [`GrantOrder`] reads and writes for each observation and signal.
+//!
+//! `GrantOrder` tracks which grant each client, thread, handler and message relies on. A *grant* is a period in which the lock
+//! service has given the lock to a client. Its state is in numbered *slots*, and a grant is stored as a *rank*, its position among
+//! the grants still in use. *Observations* and *signals* are what a step reports to the properties. An *agent* is a thread or a
+//! client's handlers, and a *principal* is an agent, a client or a message.
+//!
+//! The search caches transitions by the slots that they read, so these *footprints* must cover everything that the updates of
+//! `GrantOrder` access. `write` adds a slot that is always overwritten, and `change` adds a slot that is both read and written.
 
 use fencepost_language::program::{ClientId, Machine, ThreadId};
 

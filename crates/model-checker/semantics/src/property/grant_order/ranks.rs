@@ -1,4 +1,9 @@
 //! The grants of one lock as dense ranks: 1 is the oldest that some principal is under, and 0 is none.
+//!
+//! A *grant* is a period in which the lock service has given the lock to a client. A *principal* is a client, a thread, a client's
+//! handlers or a message. It is *under* the grant that it relies on, much as a request carries a fencing token. The ranks are
+//! *dense*: when no principal is under a grant any more, the later grants move down, which keeps the number of states finite. A
+//! writer is *overtaken* if a write under a newer grant has already been accepted.
 
 use fencepost_language::program::{ClientId, DataId, ThreadId};
 
@@ -38,7 +43,8 @@ pub struct GrantOrderSlots {
 }
 
 impl Ranks {
-    /// `of` names the lock. A principal without a slot is always under no grant.
+    /// Allocates the slots. `of` is the suffix that names the lock in their names. A principal without a slot is never under a
+    /// grant.
     pub(super) fn new<'a>(
         layout: &mut Layout,
         of: &str,

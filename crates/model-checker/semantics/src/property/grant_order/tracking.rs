@@ -1,4 +1,9 @@
 //! Decides from the code whose grants the monitors must track. The Promela export tracks the same.
+//!
+//! A *grant* is a period in which the lock service has given the lock to a client. Code is *under* the grant that it relies on,
+//! much as a request carries a fencing token. An *agent* is a thread, or the notification handlers of a client. *Guarded* data is
+//! data that the lock protects. A grant is *dead* if no code can use it any more, and it is then forgotten. In a model, `want` asks
+//! for a lock, `hold` begins to use it, and `under` says that a thread relies on its client's grant.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +19,7 @@ use crate::property::{CheckId, CheckSet, Property};
 /// What the checked properties need to know about the grants of one lock.
 #[derive(Clone, Debug)]
 pub struct GrantTracking {
-    /// By client.
+    /// What is tracked of each client, indexed by its id.
     pub clients: Vec<TrackedClient>,
     /// The messages that can write guarded data.
     pub messages: BTreeSet<ThreadId>,
@@ -64,7 +69,7 @@ pub enum DeadGrant {
 /// A thread or handler that is under a grant of its own.
 #[derive(Clone, Copy, Debug)]
 pub struct TrackedAgent {
-    /// Which it is.
+    /// The thread, or the client's handlers.
     pub agent: Agent,
     /// Whether it runs after a restart.
     pub runs_at_first: bool,
@@ -73,7 +78,7 @@ pub struct TrackedAgent {
 }
 
 impl GrantTracking {
-    /// `None` if no checked property depends on the order of the lock's grants.
+    /// Returns `None` if no checked property depends on the order of the lock's grants.
     #[must_use]
     pub fn of(
         program: &Program,
@@ -184,6 +189,7 @@ fn checks_writes(asked: CheckSet) -> bool {
     asked.contains(Property::StaleOverwrite) || asked.contains(Property::FalseRejection)
 }
 
+/// The operations whose code passes a test, each as its service and its number in that service.
 fn operations(program: &Program, is_kind: impl Fn(CodeId) -> bool) -> BTreeSet<(ServiceId, u8)> {
     let services = program.services.iter_enumerated();
     let all = services.flat_map(|(id, it)| {
