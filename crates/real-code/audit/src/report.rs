@@ -3,7 +3,7 @@
 use crate::property::Property;
 use crate::time::Nanos;
 
-/// What a history shows about a property. A history never proves one.
+/// What a history shows about a property. A history never proves that a property holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Verdict {
     /// Every execution that fits the history violates the property.

@@ -21,10 +21,10 @@ pub struct Summary {
 }
 
 impl Summary {
-    /// `ttl` is the lease of grants that state none, as the user wrote it.
+    /// Summarises a history. `ttl` is the lease of grants that do not state their lease, as the user wrote it.
     ///
     /// # Errors
-    /// If `ttl` is no duration, or the assumed unit of the times is clearly wrong.
+    /// If `ttl` is not a duration, or the assumed unit of the times is clearly wrong.
     pub fn of(history: &History, ttl: Option<&str>) -> Result<Summary, Error> {
         let records = &history.records;
         if history.has_assumed_unit && counts_days(history) {
@@ -60,6 +60,8 @@ impl Summary {
 
 /// Whether the times, read as days since 1900, are within one year of this century and give calls of a few minutes at most.
 fn counts_days(history: &History) -> bool {
+    // The numbers have been read as milliseconds, so `MILLISECOND` stands for one day here. In a spreadsheet, day 36,526 is 1
+    // January 2000, and day 73,051 is 1 January 2100.
     let (records, start) = (&history.records, history.start().unwrap_or(0));
     let fits =
         |it: &Record| it.end - start < 366 * MILLISECOND && it.end - it.start < MILLISECOND / 100;
@@ -73,7 +75,7 @@ pub(crate) fn plain_lease(record: &Record, default: Option<Nanos>) -> Option<Nan
     lease(record, default).filter(|_| !record.has_ttl_unit)
 }
 
-/// The lease of a successful call. `default` is that of grants that state none.
+/// The lease of a successful call. `default` applies to acquisitions that do not state their lease.
 fn lease(record: &Record, default: Option<Nanos>) -> Option<Nanos> {
     match (record.op, record.result) {
         (Op::Acquire, Outcome::Ok) => record.ttl().or(default),

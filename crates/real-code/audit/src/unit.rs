@@ -1,4 +1,4 @@
-//! Reads times and durations.
+//! Reads times and durations from text, as nanoseconds. A *plain* number has no unit of its own, and is read in a `Unit`.
 
 use std::str::FromStr;
 
@@ -49,6 +49,7 @@ impl Unit {
 
     /// The number of decimal places down to a nanosecond.
     fn places(self) -> u32 {
+        // The variants are declared from nanoseconds upwards, each a thousand times as long as the previous variant.
         3 * self as u32
     }
 
@@ -105,7 +106,7 @@ impl Unit {
         })
     }
 
-    /// The lease that the number of `ttl` in this unit stands for in another.
+    /// Reinterprets a lease that was read in this unit, as if the same number had been read in the unit `other`.
     pub(crate) fn reread_lease(self, ttl: Nanos, other: Unit) -> Nanos {
         let nanos = i128::from(ttl) * i128::from(other.nanos()) / i128::from(self.nanos());
         let finite = nanos.try_into().ok().filter(|_| ttl != FOREVER);
@@ -116,7 +117,7 @@ impl Unit {
         self.in_range(number.checked_mul(10_i128.pow(self.places())))
     }
 
-    /// Nothing, unless the text is a decimal number. Digits below a nanosecond are dropped.
+    /// Returns `None` unless the text is a decimal number. Digits below a nanosecond are dropped.
     fn decimal(self, text: &str) -> Option<Result<Nanos, String>> {
         let (sign, size) = text.strip_prefix('-').map_or((1, text), |it| (-1, it));
         let (whole, fraction) = size.split_once('.').unwrap_or((size, ""));

@@ -1,8 +1,9 @@
-//! Times that are plain numbers since 1970, if the user has not given their unit.
+//! Infers the unit of times that are plain numbers since 1970, if the user has not given their unit.
 //!
-//! The size of such a number shows its unit, with one doubt. Seconds since 1970 are as large as the milliseconds of a
-//! machine that has run for 12 to 46 days, and microseconds as large as its nanoseconds. So the reader takes each number
-//! for such an uptime, and [`place`] decides once it has all of them.
+//! The size of such a number shows its unit, with one ambiguity. A log may instead count a machine's *uptime*, the time since it
+//! started. Seconds since 1970 are as large as the milliseconds of a machine that has run for 12 to 46 days, and microseconds since
+//! 1970 are as large as its nanoseconds. The reader therefore first treats each number as such an uptime, which is called the *first
+//! reading*. [`place`] decides once all numbers have been read.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -17,10 +18,11 @@ use crate::unit::Unit;
 const STEP: Nanos = 1000;
 /// The uptimes that look like times since 1970.
 pub(crate) const UPTIMES: Range<Nanos> = DATES.start / STEP..DATES.end / STEP;
-/// A clock with a time in here, but not in [`UPTIMES`], has only run through those.
+/// A time in this range, but outside [`UPTIMES`], shows that the clock is an uptime which has only passed through that range.
 const AROUND_UPTIMES: Range<Nanos> = UPTIMES.start / 2..UPTIMES.end * 2;
-/// No lock service answers its typical call sooner.
+/// No lock service responds to its typical call faster than this, in nanoseconds.
 pub(crate) const SHORTEST_CALL: Nanos = 20_000;
+/// If the typical lease is longer than this when read as milliseconds, leases are taken to be in the unit of the times.
 const LONGEST_LEASE: Nanos = 24 * 60 * MINUTE;
 
 /// The unit in which the reader first takes a number that looks like a time since 1970 in `unit`.
@@ -31,7 +33,7 @@ pub(crate) fn first_reading(unit: Unit) -> Unit {
     }
 }
 
-/// Turns the times of the first reading into times since 1970. `units` are those that the numbers look like.
+/// Turns the times of the first reading into times since 1970. `units` has the units that the numbers appear to be in.
 pub(crate) fn place(history: &mut History, units: &BTreeSet<Unit>) {
     let records = &history.records;
     let times = || records.iter().flat_map(|record| [record.start, record.end]);
@@ -72,7 +74,8 @@ pub(crate) fn place(history: &mut History, units: &BTreeSet<Unit>) {
     });
 }
 
-/// The history with its times as those of a machine's uptime, if they can be. Leases in the unit of the times follow them.
+/// Returns the history with its times read as a machine's uptime, if that is possible. Leases that are in the unit of the times
+/// change their unit too.
 pub(crate) fn as_uptime(history: &History) -> Option<History> {
     let times = history.unix_times?;
     let unit = times.uptime_unit?;
@@ -91,7 +94,8 @@ pub(crate) fn as_uptime(history: &History) -> Option<History> {
     Some(other)
 }
 
-/// Only successful calls to the lock count, because others may not leave the process. A coarse clock gives many no length.
+/// Whether the typical call is too short to be real. Only successful calls to the lock count, because other calls may not leave the
+/// process. Calls of length zero are ignored, because a coarse clock produces many of them.
 fn are_calls_too_short(history: &History) -> bool {
     let calls = history.records.iter().filter(|record| {
         matches!(record.op, Op::Acquire | Op::Renew | Op::Release) && record.result == Outcome::Ok

@@ -17,6 +17,7 @@ pub(crate) struct Offset(tz::Offset);
 impl Offset {
     pub(crate) const UTC: Offset = Offset(tz::Offset::UTC);
 
+    /// The offset that is this far ahead of UTC, or `None` if that is a day or more in either direction.
     pub(crate) fn east(nanos: Nanos) -> Option<Offset> {
         let seconds = i32::try_from(nanos / SECOND).ok();
         let seconds = seconds.filter(|it| it.unsigned_abs() < 24 * 3600)?;
@@ -101,14 +102,14 @@ impl Zone {
         matches!(self.0, Rules::Named(_))
     }
 
-    /// The error for a time that it repeats or skips.
+    /// The error message for a local time that this zone repeats or skips when its clocks change.
     pub(crate) fn ambiguity(self) -> String {
         format!(
             "{self} changes its clocks at this time, so the time's offset is not known; give it, as in `--time-zone=FILE=+02:00`, and split a file that has both offsets"
         )
     }
 
-    /// At a time in UTC.
+    /// The zone's offset at a time that is given in UTC.
     pub(crate) fn offset_at(self, time: Nanos) -> Offset {
         match self.0 {
             Rules::Fixed(offset) => offset,

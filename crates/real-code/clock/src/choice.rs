@@ -1,4 +1,8 @@
-//! Chooses how a command gets the virtual clock.
+//! Chooses the mechanism by which a command gets the virtual clock.
+//!
+//! There are two mechanisms. The *library* is preloaded into the program and replaces functions of glibc, so it works only for
+//! programs that are linked dynamically with glibc. The *tracer* intercepts system calls with `ptrace`, so it also works for Go and
+//! static programs, but a machine can forbid it. An *obstacle* is the reason why tracing is not possible.
 
 use std::ffi::OsStr;
 use std::io::{Error, Result};
@@ -12,7 +16,7 @@ const VARIABLE: &str = "FENCEPOST_TRACE";
 const SHELLS: [&str; 5] = ["sh", "bash", "dash", "ksh", "zsh"];
 
 impl Mechanism {
-    /// For a program and its arguments, unless `FENCEPOST_TRACE` decides.
+    /// Chooses the mechanism for a program and its arguments, unless `FENCEPOST_TRACE` decides.
     pub fn for_command(words: &[String]) -> Result<Mechanism> {
         let setting = std::env::var_os(VARIABLE).unwrap_or_default();
         match setting.to_str() {
@@ -28,7 +32,7 @@ impl Mechanism {
         }
     }
 
-    /// For a shell script that runs in `directory`.
+    /// Chooses the mechanism for a shell script that runs in `directory`.
     pub fn for_script(script: &str, directory: &Path) -> Result<Mechanism> {
         let program = |word: String| {
             let (first, rest) = word.split_at(word.find('/').unwrap_or(word.len()));

@@ -1,4 +1,8 @@
-//! A command that runs on a clock, by either mechanism.
+//! Starts and ends a command that runs on a virtual clock.
+//!
+//! The command gets the clock by one of two *mechanisms*: a preloaded library, or a tracer that intercepts its system calls. Its
+//! *tree* is the command's process with all descendants. *Quiescence* is the state in which all their threads are blocked. A *timer*
+//! stands for a thread that waits with a timeout in virtual time.
 
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, ExitStatus};
@@ -14,7 +18,8 @@ use crate::quiescence::{REAL_TIME_LIMIT, Tree};
 
 const NAP: Duration = Duration::from_micros(200);
 
-/// Dropping it kills the command and its descendants at once, and waits until they have closed their files.
+/// A running command. Dropping this value immediately kills the command and its descendants, and waits until they have closed their
+/// files.
 pub enum Process {
     /// With [`Mechanism::Library`].
     Preloaded(Child),
@@ -44,7 +49,7 @@ impl Process {
         }
     }
 
-    /// How it has ended, if it has.
+    /// Returns the command's exit status, if it has ended.
     pub fn try_wait(&mut self) -> io::Result<Option<ExitStatus>> {
         match self {
             Process::Preloaded(child) => child.try_wait(),
@@ -60,7 +65,7 @@ impl Process {
         }
     }
 
-    /// The first of these timers whose end can have an effect.
+    /// Returns the earliest of these timers whose end can have an effect. The timers of Go's idle monitor threads have none.
     pub fn next_timer(&self, tree: &Tree, timers: &[Timer]) -> Option<Timer> {
         let idle = match self {
             Process::Preloaded(_) => Vec::new(),
@@ -78,9 +83,9 @@ impl Process {
         self.end(&Tree::of(self.id()).processes[1..]);
     }
 
-    /// Parents must come before their children.
+    /// Kills the processes and waits for their end. Parents must come before their children.
     fn end(&self, processes: &[Pid]) {
-        // Otherwise one could react to the end of another. The tracer takes SIGSTOP for its own.
+        // Stop all processes first, or one process could react to the end of another. The tracer uses SIGSTOP for its own purposes.
         if let Process::Preloaded(_) = self {
             signal_all(processes, Signal::SIGSTOP);
         }
@@ -107,7 +112,7 @@ impl Drop for Process {
     }
 }
 
-/// Returns those that got the signal. The others have ended, or belong to another user.
+/// Returns the processes that got the signal. The other processes have ended, or belong to another user.
 fn signal_all(processes: &[Pid], signal: Signal) -> Vec<Pid> {
     let reached = processes.iter().filter(|it| kill(**it, signal).is_ok());
     reached.copied().collect()

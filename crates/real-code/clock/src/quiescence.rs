@@ -1,5 +1,8 @@
 //! Finds out from `/proc` when a process and its descendants can do nothing more without input.
 //!
+//! This state is called *quiescence*, and virtual time may advance only then. A *tree* is a process with its descendants, and a
+//! *step* is their work from one quiescence to the next.
+//!
 //! No fixed wait is involved, so a loaded machine makes a run slower and does not change it.
 
 use std::fs;
@@ -18,6 +21,7 @@ pub const PROCESSOR_LIMIT: Duration = Duration::from_secs(10);
 pub const REAL_TIME_LIMIT: Duration = Duration::from_mins(2);
 const SHORTEST_NAP: Duration = Duration::from_micros(50);
 const LONGEST_NAP: Duration = Duration::from_millis(2);
+/// How many times `wait` sleeps and checks a single running thread, before it reads the whole tree again.
 const NAPS_PER_SCAN: usize = 30;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,7 +53,7 @@ pub struct Tree {
 }
 
 impl Tree {
-    /// Reads it from `/proc`.
+    /// Reads the tree of `root` from `/proc`.
     pub fn of(root: Pid) -> Tree {
         Tree::read(root, &mut ThreadFiles::default())
     }
@@ -93,8 +97,9 @@ impl Tree {
         None
     }
 
-    /// The listing of a process's threads can skip one when another ends meanwhile. Its timer would then be freed, and it
-    /// would sleep for ever. The directory has two links, and one for each thread.
+    /// Whether the tree lists every thread. The listing of a process's threads can skip a thread when another thread ends meanwhile.
+    /// The skipped thread's timer would then be freed, and the thread would sleep forever. The directory `task` has two links, plus
+    /// one link for each thread.
     fn is_complete(&self) -> bool {
         let directories =
             (self.processes.iter()).filter_map(|it| fs::metadata(format!("/proc/{it}/task")).ok());
@@ -104,8 +109,8 @@ impl Tree {
             <= self.threads.len() as u64
     }
 
-    /// Whether no thread has run since the tree was read. One that was seen asleep could have been woken by another,
-    /// before that one fell asleep too.
+    /// Whether no thread has run since the tree was read. A thread that was seen asleep could have been woken by a second thread,
+    /// before that second thread fell asleep too.
     fn has_not_run(&self) -> bool {
         let times = self.processes.iter().copied().map(processor_time);
         times.sum::<Duration>() == self.processor_time
@@ -122,7 +127,8 @@ pub(super) fn processor_time(process: Pid) -> Duration {
     time.map_or(Duration::ZERO, Duration::from)
 }
 
-/// The letter for a thread's state, unless it has vanished.
+/// The letter for a thread's state, unless the thread has vanished: `R` (running), `S` (sleeping), `T` (stopped), `t` (stopped by a
+/// tracer) or `Z` (a zombie), among others.
 fn state(thread: Pid, files: &mut ThreadFiles) -> Option<u8> {
     let status = files.read(thread, "stat")?;
     status.rsplit_once(") ")?.1.bytes().next()

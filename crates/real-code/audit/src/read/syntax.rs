@@ -1,4 +1,8 @@
 //! Splits a document into its values, each with the line on which it begins.
+//!
+//! A *document* is a file of JSON or EDN values that is not simply one event on each line. *EDN* is Clojure's data format, in which
+//! the testing tool Jepsen writes its histories. An *operation* is one entry of such a history. This module also reads operations
+//! from Jepsen's text log.
 
 use clojure_reader::edn::{self, Edn};
 use clojure_reader::error::Code;
@@ -12,7 +16,7 @@ use super::{BadLine, clojure, jepsen, joined};
 /// The loggers of the operations in Jepsen's text log, in older and newer versions.
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
 
-/// Whether the first line of a file, apart from comments, begins EDN, or JSON other than one event on each line.
+/// Whether the first line of a file, apart from comments, begins a document: either EDN, or JSON that is not one event on each line.
 pub(super) fn begins_document(line: &str) -> bool {
     let values = Values::new(line, 1);
     let begins_value = values.rest.starts_with('{') || values.is_edn();
@@ -139,7 +143,7 @@ fn read_edn(text: &str, line: u32) -> Result<(Value, usize), BadLine> {
     }
 }
 
-/// The outer levels of a value, which hold all that the import reads.
+/// Converts the outer `levels` of a value, which hold all that the import reads. Deeper collections become null.
 fn to_json(value: &Edn<'_>, levels: u8) -> Value {
     let inner = |value| to_json(value, levels - 1);
     match value {
@@ -184,6 +188,7 @@ pub(super) fn log_operation(text: &str, line: u32) -> Result<Option<Value>, BadL
     };
     let text = clojure::to_edn(text, line)?;
     let words = text.split_whitespace().skip(2);
+    // If another process, kind and function follow, two lines have been joined.
     let mut later = words.clone().zip(words.clone().skip(1)).zip(words.skip(2));
     if later.any(|((process, kind), function)| {
         process.ends_with(|last: char| last.is_ascii_digit())

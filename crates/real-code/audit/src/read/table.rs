@@ -1,4 +1,6 @@
-//! CSV, as spreadsheets and databases export it.
+//! Reads a history from CSV, as spreadsheets and databases export it.
+//!
+//! A table either has one event in each row, or is the export of a *collector* (a log store), with one log message in each row.
 
 use std::io::{self, BufRead, Read};
 
@@ -12,8 +14,8 @@ use super::names::{CLIENT, OP, START};
 use super::names::{MESSAGES, TIMES, is_named};
 use super::{BadLine, input};
 
-/// The delimiter, if the line is a header: it names `op`, and `client` or `start`. The header of a collector's export
-/// names a message and, unless it is the first line, a time.
+/// Returns the delimiter, if the line is a header. A header names `op`, and `client` or `start`. The header of a collector's export
+/// instead names a message and, unless it is the first line, a time.
 pub(super) fn delimiter(line: &str, is_first: bool, dialect: &Dialect) -> Option<u8> {
     b",;\t|".iter().copied().find(|delimiter| {
         let cells = || {
@@ -145,7 +147,7 @@ fn value(cell: &str, delimiter: u8) -> Scalar<'_> {
     }
 }
 
-/// The reader keeps quotes that follow a space.
+/// Removes the quotes that the CSV reader keeps if they follow a space.
 fn unquoted(cell: &str) -> &str {
     cell.strip_circumfix('"', '"').unwrap_or(cell)
 }

@@ -1,5 +1,9 @@
 //! Keeps track of ambiguous time zones, such as `CST`. The offset of an ambiguous zone does not matter as long as no timestamp of the
 //! history has another zone.
+//!
+//! The code calls such a zone *unclear*. A `Reading` is the result of parsing a timestamp, and a `Refusal` is its error. For an
+//! unclear zone, the error also has the `rest` of the timestamp without the zone, and `is_certain` says whether the word is
+//! certainly a zone. A *given* zone comes from `--time-zone`.
 
 use crate::error::Error;
 use crate::history::History;
@@ -55,7 +59,7 @@ impl FileZones {
             return Err(refusal);
         };
         let stamp = zone.rest;
-        // Two of a kind are enough to show that they differ.
+        // Keep at most two uses of each kind, with different names. Two are enough to show that the zones differ.
         let mut alike = (self.unclear.iter())
             .filter(|it| it.is_event == is_event && it.zone.is_certain == zone.is_certain);
         if alike.next().is_none_or(|it| it.zone.name != zone.name) && alike.next().is_none() {
@@ -101,7 +105,7 @@ impl Zones {
         }
     }
 
-    /// Refuses the first unclear zone that would be compared with another.
+    /// Returns an error for the first unclear zone whose times would be compared with the times of another zone.
     pub(super) fn check(&self) -> Result<(), Error> {
         let mut compared = self
             .unclear

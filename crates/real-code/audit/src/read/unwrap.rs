@@ -1,4 +1,8 @@
 //! Removes what terminals and log collectors put around a line: colours, prefixes, envelopes and batches.
+//!
+//! An *envelope* is a JSON object that holds the original line in a message field. A *batch* is one response of a log store, such as
+//! Loki, that holds many lines. *logfmt* is the format `key=value key=value`. The fields of nested objects are flattened, and each
+//! gets a *path* such as `outer.inner`.
 
 use std::borrow::Cow;
 
@@ -78,8 +82,8 @@ pub(super) fn entries<'a>(text: &'a str, dialect: &Dialect) -> serde_json::Resul
     })
 }
 
-/// Appends the fields of nested objects as `outer.inner`. If none is `op`, it appends those in the text of messages too,
-/// and returns true.
+/// Appends the fields of nested objects as `outer.inner`. If no field is `op`, this also appends the fields that stand in the text
+/// of messages, and returns true.
 pub(super) fn flatten(all: &mut Entries<'_>, dialect: &Dialect) -> Result<bool, String> {
     let mut room = LONGEST_PATHS;
     open(all, None, &mut room)?;
@@ -93,7 +97,8 @@ pub(super) fn flatten(all: &mut Entries<'_>, dialect: &Dialect) -> Result<bool, 
     Ok(opens_messages)
 }
 
-/// Opens JSON level by level. With a dialect, it begins at the messages instead, since the JSON is already open.
+/// Appends the fields of nested JSON, level by level. With a dialect, it begins at the messages instead, since the JSON has already
+/// been flattened. `room` is the number of bytes that further paths may take.
 fn open(all: &mut Entries<'_>, dialect: Option<&Dialect>, room: &mut usize) -> Result<(), String> {
     let (mut level, mut depth) = (0, 0);
     while level < all.0.len() && depth < DEPTH {
@@ -128,9 +133,9 @@ fn open(all: &mut Entries<'_>, dialect: Option<&Dialect>, room: &mut usize) -> R
     Ok(())
 }
 
-/// The lines in one answer of a log store.
+/// Splits one response of a log store into its lines, and passes each line to `add`.
 pub(super) struct Batch<'a, 'd, F> {
-    /// The answer, from the latest line on.
+    /// The rest of the response, from the latest line on.
     pub(super) text: &'a str,
     pub(super) line: u32,
     pub(super) dialect: &'d Dialect,

@@ -1,4 +1,7 @@
 //! The abbreviations of time zones that the IANA database, Java and German locales write, with their offsets from UTC.
+//!
+//! An abbreviation can have several meanings. If it is in `COMMON`, its offset there is its *usual* meaning. The user *confirms* any
+//! other meaning by giving a matching zone with `--time-zone`.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -69,12 +72,12 @@ const OTHERS: &str = "
     +13:45 CHADT
     +14:00 LINT";
 
-/// In free text, these are more likely part of the message.
+/// In free text, these abbreviations are more likely to be words of the message.
 const WORDS: [&str; 12] = [
     "ACT", "BOT", "EAST", "GET", "IOT", "LINT", "MART", "NFT", "NUT", "RET", "SBT", "TOT",
 ];
 
-/// So are these, unless they are in capitals.
+/// These abbreviations are also more likely to be words of the message, unless they are in capitals.
 const LOWER_CASE_WORDS: [&str; 11] = [
     "AMT", "ART", "AST", "CAT", "COT", "EAT", "MET", "MUT", "PET", "WEST", "WIT",
 ];

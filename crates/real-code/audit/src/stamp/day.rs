@@ -1,4 +1,4 @@
-//! The date of a timestamp, in the orders in which the day cannot be taken for the month.
+//! Parses the date of a timestamp. It accepts only the orders in which the day cannot be mistaken for the month.
 
 use std::ops::Range;
 
@@ -7,7 +7,7 @@ use jiff::civil::Date;
 use crate::date::Missing;
 use crate::time::{civil, now};
 
-/// The year of dates that have none, until it is inferred.
+/// The year of a date that does not state its year, until the real year is inferred. A leap year allows 29 February.
 const LEAP_YEAR: i16 = 1972;
 
 const MONTHS: [&str; 12] = [
@@ -34,7 +34,7 @@ const WEEKDAYS: [&str; 7] = [
     "Sunday",
 ];
 
-/// Patterns for the name of a month, and for that of a day of the week.
+/// Returns two patterns: for the name of a month, and for the name of a day of the week.
 pub(super) fn name_patterns() -> [String; 2] {
     [&MONTHS[..], &WEEKDAYS].map(|names| {
         let each = names.iter().map(|it| format!("{it}|{it:.4}|{it:.3}"));
@@ -42,19 +42,19 @@ pub(super) fn name_patterns() -> [String; 2] {
     })
 }
 
-/// The parts that are written.
+/// The parts of a date that the timestamp states.
 #[derive(Default)]
 pub(super) struct Day {
     pub(super) year: Option<i16>,
     month_and_day: Option<(i8, i8)>,
     /// From 1 for Monday.
     weekday: Option<i8>,
-    /// As in `Mar 4 10:00:00 2026`.
+    /// Whether the year may follow the time of day, as in `Mar 4 10:00:00 2026`.
     may_precede_year: bool,
 }
 
 impl Day {
-    /// Nothing, unless every word has a meaning.
+    /// Parses the text of a date. Returns `None` unless every word has a meaning.
     pub(super) fn parse(text: &str) -> Option<Day> {
         // The most common form is read faster.
         if let [_, _, _, _, b'-', _, _, b'-', _, _, b' ' | b'T'] = text.as_bytes()
@@ -114,7 +114,8 @@ impl Day {
         })
     }
 
-    /// The numbers after the time that are its year. Without a weekday to check it, an unlikely one is rather a process id.
+    /// The range in which a number after the time is taken as the year. Without a weekday to check it against, an unlikely year is
+    /// more probably a process id.
     pub(super) fn later_years(&self) -> Range<i16> {
         match (self.may_precede_year, self.weekday) {
             (false, _) => 0..0,
@@ -123,7 +124,7 @@ impl Day {
         }
     }
 
-    /// Nothing if there is no such day, or if it is another day of the week.
+    /// Returns the date and what is missing from it, or `None` if the day does not exist or does not match the stated weekday.
     pub(super) fn date(&self) -> Option<(Date, Missing)> {
         let (month, day) = self.month_and_day.unwrap_or((1, 1));
         let date = Date::new(self.year.unwrap_or(LEAP_YEAR), month, day).ok()?;
@@ -137,7 +138,7 @@ impl Day {
     }
 }
 
-/// The position from 1 of a name, which may be shortened.
+/// Returns the position of `word` in `names`, counted from 1. The word may be shortened to three letters or more.
 fn number_of(word: &str, names: &[&str]) -> Option<i8> {
     if word.len() < 3 || word.starts_with(|it: char| it.is_ascii_digit()) {
         return None;
