@@ -1,4 +1,7 @@
-//! Names the waits and timers that neither mechanism has made virtual. A run with one says nothing about the library.
+//! Detects the waits and timers that still run in real time, because neither the preloaded library nor the tracer has made them
+//! virtual. A test run with such a wait says nothing about the lock library under test.
+//!
+//! A thread waits in real time if it is blocked in a system call with a timeout, but has no `Timer` on the virtual clock.
 
 use std::fs;
 use std::io::Result;
@@ -48,6 +51,7 @@ impl Clock {
 
     /// The name of the call in which `thread` sleeps, if it ends after some real time.
     fn real_wait(&self, thread: Pid, call: &SystemCall) -> Option<&'static str> {
+        // Each tests the timeout argument at `index`. A null pointer, or a negative number of milliseconds, means no timeout.
         let is_pointer = |index: usize| call.arguments[index] != 0;
         let is_milliseconds = |index: usize| call.arguments[index] & (1 << 31) == 0;
         let is_timed_socket = |is_sending| {

@@ -1,4 +1,8 @@
 //! The system calls that the tracer intercepts to give a process virtual time, and the tracer's responses to the calls that do not wait.
+//!
+//! The *tracer* is the thread that controls the process with `ptrace`, and a *tracee* is a traced thread. A seccomp *filter* selects
+//! the calls at which a tracee stops. A *server* is a lock service or database, as opposed to a process under test. With a *seed*, a
+//! process gets a repeatable sequence in place of random bytes.
 
 use std::os::unix::fs::{FileTypeExt, MetadataExt};
 
@@ -16,11 +20,12 @@ use crate::filter;
 
 /// `/dev/random` and `/dev/urandom`.
 const RANDOM_DEVICES: [u64; 2] = [libc::makedev(1, 8), libc::makedev(1, 9)];
-/// A longer request gets a short read, as from the kernel.
+/// A request for more bytes gets a short read, as it would from the kernel.
 const MOST_RANDOM_BYTES: u64 = 32 << 20;
 /// Where `itimerval` and `itimerspec` have the first expiry, after the interval.
 const VALUE: u64 = 16;
 
+/// Builds the seccomp filter. Each rule is a system call with an optional condition `(argument index, comparison, value)`.
 pub(super) fn filter(is_server: bool, logs_files: bool, is_in_container: bool) -> BpfProgram {
     let always = [
         libc::SYS_clock_gettime,
@@ -49,7 +54,8 @@ pub(super) fn filter(is_server: bool, logs_files: bool, is_in_container: bool) -
     let timed = TIMED_CALLS
         .iter()
         .map(|it| (it.number, Some((it.argument, SeccompCmpOp::Ne, 0))));
-    // These have a zero timeout where the others have none. Go's scheduler makes the last too often to be stopped for it.
+    // For these calls, a timeout of zero means "do not wait", whereas for the other calls it means "no timeout". Go's scheduler
+    // calls `epoll_pwait` too often to be stopped for it, and is recognised by its number of events.
     let is_not_go = (2, SeccompCmpOp::Ne, POLLED_EVENTS.cast_unsigned().into());
     let zero_waits = [
         (libc::SYS_poll, Some((2, SeccompCmpOp::Eq, 0))),
@@ -119,6 +125,7 @@ impl State {
         }
     }
 
+    /// Returns the virtual time that the thread sees on `clock`, in nanoseconds.
     fn reading(&mut self, tracee: Tracee, clock: libc::clockid_t) -> Outcome<i64> {
         self.clock.note_call(libc::SYS_clock_gettime)?;
         self.thread(tracee).zero_waits.has_read_clock = true;

@@ -1,4 +1,9 @@
 //! The tracer's loop: handles each stop of a thread, and resumes it.
+//!
+//! The tracer controls each thread (a *tracee*) with `ptrace`. A thread stops when it enters a system call that the seccomp filter
+//! selects. The tracer then lets the call run, answers it itself, or replaces it. After a replaced call, the thread stops again so
+//! that the tracer can translate the result. `WAKE_SIGNAL` only interrupts a wait, and is never delivered. The *vDSO* is the code
+//! that Linux maps into each process so that it can read the time without a system call.
 
 use std::io::{Error, Result};
 use std::os::unix::process::ExitStatusExt;
@@ -65,6 +70,7 @@ impl State {
     fn on_stop(&mut self, tracee: Tracee, status: i32) -> Outcome<()> {
         let is_first = self.threads.is_empty();
         self.threads.entry(tracee.0).or_default();
+        // The upper bits of the status have the ptrace event, which is 0 for an ordinary signal.
         match (status >> 16, libc::WSTOPSIG(status)) {
             (0, libc::SIGTRAP) if is_first => {
                 ptrace::setoptions(tracee.0, OPTIONS)?;
@@ -130,6 +136,7 @@ impl State {
             }
             None => Some(result),
         };
+        // `None` means that the thread must make the call again.
         tracee.set_registers(match result {
             Some(result) => registers.set_result(result),
             None => registers.repeat(),
@@ -141,6 +148,8 @@ impl State {
         self.log_program(tracee)?;
         let stack = tracee.registers()?.stack();
         let [arguments] = tracee.read_words(stack)?;
+        // The stack has the number of arguments, a pointer to each argument, a null pointer, the environment's pointers, another
+        // null pointer, and then the auxiliary vector, whose entries are pairs of 8-byte words.
         let mut address = stack + 8 * (arguments.cast_unsigned() + 2);
         // Skips the environment.
         while tracee.read_words(address)? != [0] {

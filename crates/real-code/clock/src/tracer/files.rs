@@ -1,4 +1,6 @@
-//! Logs the system calls that name a file.
+//! Logs which files a traced process reads, writes or inspects, if its clock has a file log.
+//!
+//! The tables list the system calls that name a file. A *tracee* is a traced thread, whose memory has the paths.
 
 use std::ffi::OsString;
 use std::fs;
@@ -26,7 +28,8 @@ enum Kind {
     Touch,
 }
 
-/// Each call, with the positions of its paths. Their directory is the working directory.
+/// The system calls whose paths are relative to the working directory. Each entry has the call's number, its kind, and the indices
+/// of the arguments that are paths.
 const PLAIN_CALLS: &[(c_long, Kind, &[usize])] = &[
     (libc::SYS_access, Inspect, &[0]),
     (libc::SYS_chdir, Inspect, &[0]),
@@ -60,6 +63,7 @@ const AT_CALLS: &[(c_long, Kind, &[usize])] = &[
     (libc::SYS_unlinkat, Write, &[1]),
 ];
 
+/// The system calls that are logged as `FileUse::Other`, without a path.
 const OTHER_CALLS: &[c_long] = &[
     libc::SYS_chown,
     libc::SYS_fchown,
@@ -107,7 +111,8 @@ impl State {
         self.log(|| self.file_uses(tracee, call))
     }
 
-    /// The filter cannot stop `execve`, because the first comes before the tracer is ready.
+    /// Logs the program that a thread has just started. The filter cannot stop `execve`, because the first `execve` comes before the
+    /// tracer is ready.
     pub(super) fn log_program(&self, tracee: Tracee) -> Outcome<()> {
         let program = || fs::read_link(format!("/proc/{}/exe", tracee.0));
         self.log(|| Ok(vec![program().map_or(FileUse::Other, FileUse::Read)]))
@@ -151,7 +156,7 @@ impl State {
     }
 }
 
-/// Without a name at `address`, this is the file of the descriptor itself.
+/// Resolves the name at `address` against the directory `descriptor`. If `address` is null, returns the descriptor's own file.
 fn path(tracee: Tracee, descriptor: i32, address: u64) -> Outcome<PathBuf> {
     let link = match descriptor {
         libc::AT_FDCWD => format!("/proc/{}/cwd", tracee.0),
@@ -167,7 +172,7 @@ fn path(tracee: Tracee, descriptor: i32, address: u64) -> Outcome<PathBuf> {
     Ok(directory.join(name).components().collect())
 }
 
-/// Reads up to a zero, without touching the page after it.
+/// Reads a C string from the thread's memory, without touching the page after its terminating zero.
 fn text(tracee: Tracee, address: u64) -> Outcome<OsString> {
     let mut bytes = Vec::new();
     loop {

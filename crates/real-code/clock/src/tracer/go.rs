@@ -1,8 +1,9 @@
 //! Keeps Go's scheduler working while the clock stands still.
 //!
-//! Go preempts a goroutine when its monitor thread, sysmon, has seen it run for 10 ms. The garbage collector repeats a
-//! request to stop after 100 µs. If a process keeps computing at one instant, this ends those two waits, and shows only
-//! their callers a later time. The constants are those of `runtime/proc.go`.
+//! Go preempts a goroutine when its *monitor* thread, sysmon, has seen it run for 10 ms. The garbage collector repeats a request to
+//! stop after 100 µs. Neither wait would end while the virtual clock stands still. If a process keeps computing at one virtual
+//! instant (it *spins*), this module ends those two waits, and shows a later time only to the threads that were waiting. The
+//! constants come from Go's `runtime/proc.go`.
 
 use std::io::Result;
 use std::path::Path;
@@ -22,6 +23,7 @@ use crate::sys::signal_thread;
 const MONITOR_FIRST_SLEEP: i64 = 20 * MICROSECOND;
 const TIME_SLICE: i64 = 10 * MILLISECOND;
 const COLLECTOR_WAIT: i64 = 100 * MICROSECOND;
+/// The number of events that Go's network poller asks `epoll_pwait` for. It identifies the calls of Go's scheduler.
 pub(super) const POLLED_EVENTS: i32 = 128;
 /// A process spins if it has used this much processor time at one instant.
 const PATIENCE: Duration = Duration::from_millis(100);
@@ -29,6 +31,7 @@ const PATIENCE: Duration = Duration::from_millis(100);
 impl Monitor {
     fn sees_spinning(&mut self, now: i64) -> bool {
         let used = processor_time(self.process);
+        // `self.limit` is a virtual instant, with the processor time beyond which the process spins at that instant.
         let limit = self.limit.filter(|it| it.0 == now).map(|it| it.1);
         let is_spinning = limit.is_some_and(|it| used > it);
         if is_spinning || limit.is_none() {
@@ -64,7 +67,8 @@ impl Thread {
 }
 
 impl State {
-    /// Recognises the monitor. Returns whether the sleep is one of the scheduler's shorter ones, which only yield.
+    /// Recognises the monitor by the length of its first sleep. Returns whether this sleep is one of the scheduler's shorter sleeps,
+    /// which only yield to other threads.
     pub(super) fn on_go_sleep(&mut self, tracee: Tracee, duration: i64) -> Outcome<bool> {
         let thread = self.thread(tracee);
         if duration == MONITOR_FIRST_SLEEP && thread.monitor.is_none() {
@@ -91,7 +95,7 @@ impl State {
         }
     }
 
-    /// Returns whether it woke a thread.
+    /// Ends the waits of the monitor and the garbage collector in each process that spins. Returns whether it woke a thread.
     pub(super) fn allow_preemption(&mut self) -> Result<bool> {
         let now = self.clock.now()?;
         let monitors = self

@@ -1,8 +1,11 @@
 //! The virtual clock at the level of system calls, for programs that cannot preload the library.
 //!
-//! A thread of the harness starts the command and traces it and its descendants. A seccomp filter stops only the
-//! [`calls`] that concern time, randomness and [`sockets`]. The tracer keeps the same [`page`] as the library, so the
-//! rest of the harness cannot tell them apart.
+//! The *library* is the other way to give a program virtual time: it replaces functions of glibc. The *harness* is the code of
+//! `fencepost test` that starts the programs and moves the clock.
+//!
+//! A thread of the harness starts the command and traces it and its descendants with `ptrace`. A seccomp filter stops only the
+//! [`calls`] that concern time, randomness and [`sockets`]. The tracer maintains the same [`page`] (the clock's shared file) as the
+//! library, so the rest of the harness does not need to distinguish the two mechanisms.
 
 mod calls;
 mod container;
@@ -34,7 +37,7 @@ use crate::quiescence::Tree;
 /// Interrupts a wait. No thread can block it, and the tracer never delivers it.
 const WAKE_SIGNAL: Signal = Signal::SIGSTOP;
 
-/// Why this machine does not let us trace.
+/// Returns the reason why this machine forbids tracing, or `None` if tracing works.
 pub(super) fn obstacle() -> Option<&'static str> {
     static OBSTACLE: LazyLock<Option<String>> = LazyLock::new(|| {
         // A child that gets as far as looking for this program has been traced and filtered.

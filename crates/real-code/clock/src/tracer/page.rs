@@ -1,4 +1,8 @@
-//! The process's side of the shared page, as the tracer keeps it. Times are in nanoseconds.
+//! Reads and writes the clock's shared page on behalf of a traced process, as the preloaded library does for other processes.
+//!
+//! The *page* is the clock's file, an array of 64-bit *words*. Constants such as `NOW` are indexes into it. A *timer* is a slot of
+//! several words for a thread that waits until a deadline. Its `THREAD` word is zero if the slot is free, and its `TIMEOUT` word is
+//! zero once the timer has expired. Times are in nanoseconds.
 
 use std::io::Result;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -82,7 +86,7 @@ impl Clock {
         }
     }
 
-    /// The sequence of `preload/random.c`. `None` without a seed.
+    /// Returns the next bytes of the same pseudo-random sequence as `preload/random.c`, or `None` if the process has no seed.
     pub(super) fn random_bytes(&self, length: u64) -> Result<Option<Vec<u8>>> {
         let mut state = self.get(RANDOM_STATE)?;
         if state == 0 {
@@ -100,7 +104,7 @@ impl Clock {
         Ok(Some(bytes))
     }
 
-    /// Whether the process may connect there. Records an address that it was not given.
+    /// Whether the process may connect to this address. If the process was not given the address, this records it in the page.
     pub(super) fn admits(&self, address: SocketAddr) -> Result<bool> {
         if self.is_server()? {
             return Ok(address.ip().to_canonical().is_loopback());

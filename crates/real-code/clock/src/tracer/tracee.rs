@@ -1,4 +1,7 @@
-//! The registers, memory and files of a stopped thread, on x86-64.
+//! Accesses the registers, memory and files of a *tracee*, which is a thread that the tracer has stopped with `ptrace`.
+//!
+//! The code is for x86-64. There, `orig_rax` has the number of a system call, `rax` its result, and six other registers its
+//! arguments.
 
 use std::fs::{self, Metadata};
 use std::io::{Error, IoSlice, IoSliceMut};
@@ -18,6 +21,7 @@ pub(super) type Outcome<T> = Result<T, Failure>;
 pub(super) enum Failure {
     /// The thread is gone, or has passed a bad argument.
     Tracee(Errno),
+    /// An operation of the tracer itself has failed, such as an access to the clock's file.
     Harness(Error),
 }
 
@@ -39,7 +43,7 @@ pub(super) fn int(argument: u64) -> i32 {
     argument as i32
 }
 
-/// The two structures for a time, by the nanoseconds in a unit of their second field.
+/// The two C structures for a time. Each value is the number of nanoseconds in one unit of the structure's second field.
 #[derive(Clone, Copy)]
 pub(super) enum Format {
     Timespec = 1,
@@ -73,13 +77,13 @@ impl Registers {
         self
     }
 
-    /// Before a call: makes it return at once.
+    /// Makes the call that is about to start return `result` immediately, without running.
     pub(super) fn skip(&mut self, result: i64) -> &Registers {
         self.0.orig_rax = u64::MAX;
         self.set_result(result)
     }
 
-    /// After a call: goes back to its instruction, which has two bytes.
+    /// Makes the thread repeat the call that has just returned, by going back to its instruction, which has two bytes.
     pub(super) fn repeat(&mut self) -> &Registers {
         self.0.rip -= 2;
         self.0.rax = self.0.orig_rax;
@@ -139,7 +143,7 @@ impl Tracee {
         Ok(words.map(i64::from_ne_bytes))
     }
 
-    /// In nanoseconds.
+    /// Reads a time structure, and returns it in nanoseconds.
     pub(super) fn read_time(self, address: u64, format: Format) -> Outcome<i64> {
         let [seconds, fraction] = self.read_words(address)?;
         if seconds < 0 || fraction < 0 {

@@ -1,4 +1,10 @@
-//! Timed waits: publishes the deadline, removes the timeout, and turns the harness's interruption into a timeout.
+//! Makes the timeouts of system calls run in virtual time.
+//!
+//! When a traced thread (a *tracee*) makes a call with a timeout, the tracer records the deadline as a timer of the virtual clock,
+//! and lets the thread make the same call without a timeout. When virtual time reaches the deadline, the *harness*, which moves the
+//! clock, interrupts the thread with `WAKE_SIGNAL`. The tracer then turns that interruption into the call's result for a timeout.
+//!
+//! A *zero wait* is a call whose timeout is zero or has already passed. The module `zero_waits` counts them.
 
 use nix::libc::{self, c_long};
 
@@ -17,7 +23,7 @@ pub(super) struct TimedCall {
     pub(super) number: c_long,
     /// Which argument is the timeout.
     pub(super) argument: u8,
-    /// What it points to. `None` if it is a number of milliseconds.
+    /// The structure that the timeout argument points to, or `None` if the argument is a number of milliseconds.
     format: Option<Format>,
     /// The error for a timeout, or 0.
     error: i32,
@@ -47,6 +53,8 @@ pub(super) const TIMED_CALLS: &[TimedCall] = &[
     timed(libc::SYS_semtimedop, 3, Some(Timespec), libc::EAGAIN),
 ];
 
+/// Whether the clock measures processor time, which is not made virtual. Negative ids include the processor clocks of other
+/// processes and threads.
 pub(super) fn is_processor_clock(clock: libc::clockid_t) -> bool {
     matches!(
         clock,
@@ -136,14 +144,14 @@ impl State {
         self.start_wait(tracee, wait)
     }
 
-    /// The duration of the timer for a wait with this timeout. `None` if the wait returns at once.
+    /// The duration of the timer for a wait with this timeout, or `None` if the wait returns immediately.
     fn timer_for(&mut self, tracee: Tracee, call: Call, timeout: i64) -> Outcome<Option<i64>> {
         if timeout > 0 {
             self.thread(tracee).zero_waits.repeats = 0;
             return Ok(Some(timeout));
         }
         self.clock.note_call(call.number)?;
-        // Which thread runs a goroutine varies, so a count would not repeat.
+        // Which thread runs a goroutine varies, so a count of one thread's zero waits would differ between runs.
         if self.thread(tracee).runs_go(tracee) || self.clock.is_server()? {
             return Ok(None);
         }
@@ -201,6 +209,7 @@ impl State {
         let is_interrupted = was_signalled && !has_timed_out;
 
         let left = (wait.deadline - self.clock.now()?).max(0);
+        // Some calls report the time that is left. For the other calls, the address is null and nothing is written.
         let arguments = wait.call.arguments;
         let (address, format) = match (wait.call.number, base(wait.call)) {
             (libc::SYS_nanosleep, _) if is_interrupted => (arguments[1], Timespec),
@@ -221,6 +230,7 @@ impl State {
         if !has_timed_out {
             return Ok(result);
         }
+        // After a timeout, `select` returns its three sets of descriptors empty.
         if [libc::SYS_select, libc::SYS_pselect6].contains(&wait.call.number) {
             let empty = vec![0; int(arguments[0]).cast_unsigned().div_ceil(8) as usize];
             arguments[1..=3]
