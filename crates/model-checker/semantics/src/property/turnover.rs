@@ -5,8 +5,8 @@
 //! fewer than a quorum, the lock counts as granted anew.
 //!
 //! *Ghost state* is what the checker remembers about an execution, in numbered *slots* that never affect the model. A lock is
-//! *leaked* if a client keeps it forever. A client has a *quorum* if it has leases from enough servers. A *promise* is one server's
-//! lease, and the *ledger* records the promises.
+//! *leaked* if a client keeps it forever without meaning to. A client has a *quorum* if it has leases from enough servers. A
+//! *promise* is one server's lease, and the *ledger* records the promises.
 
 use std::collections::BTreeMap;
 
