@@ -216,9 +216,9 @@ pub fn explain(trace: &Trace, property: impl Into<CheckId>) -> String {
     Explanation::of(trace, property.into(), View::default()).paragraph()
 }
 
-/// In a counterexample to a progress property, returns the threads of the holders that the witness lists as `unmarked`: all that
-/// they are missing is a mark in the model's code. Each thread comes with the instruction at which it stays, or with the last
-/// instruction of the loop that it repeats.
+/// In a counterexample to a progress property, returns the threads of the holders that would count as healthy if their code were
+/// marked `indefinitely`. Each thread comes with the instruction at which it stays, or with the last instruction of the loop that it
+/// repeats.
 #[must_use]
 pub fn unmarked_holders(trace: &Trace, property: CheckId) -> Vec<(ThreadId, Pc)> {
     match trace.loop_from.and_then(|_| witness(trace, property).ok()) {
