@@ -1,4 +1,10 @@
-//! What the user's mapping sees, and what it answers.
+//! The types with which a user says what the actors' messages mean for the lock. The user supplies a *mapping*: a function that
+//! receives each `Observation` (a message or a timeout), and returns the `Event`s that it stands for, such as "this server grants a
+//! lease".
+//!
+//! A *lease* is one server's promise to one client. A *grant* starts when a client has leases from a quorum of the servers. A client
+//! is *under* the newest grant that it has heard of, and *at work* while it is in its critical section. A *resource* is an actor
+//! that stores the protected data.
 
 use std::time::Duration;
 
@@ -60,6 +66,7 @@ impl<A: Actor> Copy for Observation<'_, A> {}
 /// The first argument of each constructor is the actor that takes the step. Any other actor there is an error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Event {
+    /// The actor that takes the step.
     pub(crate) actor: usize,
     pub(crate) client: usize,
     pub(crate) kind: Kind,
@@ -73,6 +80,7 @@ pub(crate) enum Kind {
     Token(u64),
     StartWork,
     EndWork,
+    /// A read, with the version of the value if the user tracks versions.
     Read(Option<u64>),
     Write(Option<Versions>),
     BlindWrite,
@@ -94,6 +102,7 @@ impl Kind {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Versions {
+    /// The version from which the client computed the new value.
     pub(crate) basis: u64,
     pub(crate) new: u64,
 }

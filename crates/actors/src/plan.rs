@@ -1,4 +1,10 @@
-//! A system with its properties and the limits of its search.
+//! A `Plan` has everything that a check of actors needs: the system, its properties and the limits of the search.
+//!
+//! The *machine* computes the steps of the system, and a *world* is one of its states. A *boundary* is a condition with which the
+//! user limits the worlds that are searched. A *watchdog* counts down the time for which the condition of a `NeverLongerThan`
+//! property may still hold. A *link* holds the messages in flight from one actor to another. *Evidence* says whether a world
+//! violates a property, or is a case in which the property applies and holds. A property that has no evidence in any world is
+//! *vacuous*.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -30,11 +36,12 @@ pub(crate) struct Plan {
     pub(crate) tests_for_real_clock: bool,
     /// Whether the search may use the partial-order reduction.
     pub(crate) uses_reduction: bool,
-    /// The states that a pass spends on the other properties, once one has a counterexample.
+    /// The number of states that a pass of the search spends on the other properties, once one property has a counterexample.
     pub(crate) states_after_failure: Limit<usize>,
-    /// In megabytes.
+    /// The memory limit, in megabytes.
     pub(crate) max_memory: Limit<usize>,
     pub(crate) max_states: Limit<usize>,
+    /// The most messages that one link may hold.
     pub(crate) max_in_flight: usize,
     pub(crate) timeout: Limit<Duration>,
 }
@@ -77,7 +84,7 @@ impl Property {
         }
     }
 
-    /// The worst that a state, or the step into it, shows.
+    /// Returns the worst evidence about this property in a state, or in the step that led to the state.
     pub(crate) fn evidence(
         &self,
         machine: &Machine,
@@ -89,6 +96,7 @@ impl Property {
                 Ok(None)
             }
             Property::BuiltIn(property) => {
+                // The ledger's evidence is a list of pairs, each of a property and the evidence about it.
                 let own = world.ledger.evidence.iter().filter(|it| it.0 == *property);
                 Ok(own.map(|it| it.1).max())
             }
@@ -135,7 +143,7 @@ impl Plan {
         self.contains(world) == Ok(true) && self.full_link(world).is_none()
     }
 
-    /// The first message of a link that has too many. In a set, only equal ones count.
+    /// Returns the first message of a link that has too many messages. If the network is a set, only copies of one message count.
     pub(crate) fn full_link<'a>(&self, world: &'a World) -> Option<&'a Message> {
         let is_full = |link: &&[Message]| {
             let copies = |one: &Message| link.iter().filter(|other| other.msg == one.msg).count();
@@ -146,7 +154,7 @@ impl Plan {
         world.network.links().find(is_full)?.first()
     }
 
-    /// Follows each change of the checked properties.
+    /// Rebuilds the list of watchdogs. Call this after each change to the checked properties.
     pub(crate) fn update_watchdogs(&mut self) {
         let limits = self.checked().filter_map(|property| match property {
             Property::NeverLongerThan(condition, longest) => Some((condition.clone(), *longest)),
@@ -161,7 +169,8 @@ impl Plan {
             .filter(|it| !self.skipped.iter().any(|name| name == it.name()))
     }
 
-    /// A drift is a whole percentage, so it fits after two of these steps at most.
+    /// Divides the tick, the unit of time, by ten, so that a drifting timer can last a whole number of ticks. A drift is a whole
+    /// percentage, so two calls are always enough.
     pub(crate) fn shorten_tick(&mut self) -> Result<(), Error> {
         let tick = self.machine.settings.duration(1);
         if tick / 10 * 10 != tick {

@@ -1,4 +1,8 @@
-//! What a verdict covers.
+//! Writes the end of a report on actors, which says what the verdicts cover: the sections `Bounds`, `Assumed` and `Not checked`.
+//!
+//! A *tick* is the unit of time. A *boundary* is a condition with which the user limits the states that are searched. A *watchdog*
+//! measures the time limit of a `never_longer_than` property. A *deadline* is a timer that fires even during a pause. Servers in
+//! *lockstep* take their matching moves in one step. A client is *at work* while it is in its critical section.
 
 use std::time::Duration;
 
@@ -10,6 +14,7 @@ use crate::plan::{Plan, Property};
 use crate::semantics::property::BuiltIn;
 use crate::semantics::settings::{FaultKind, Settings};
 
+/// Returns the three sections. `without_events` lists the built-in properties for which no step had the necessary event.
 pub(crate) fn describe(plan: &Plan, without_events: &[BuiltIn]) -> String {
     let settings = &plan.machine.settings;
     let (faults, absent) = faults(settings);
@@ -60,7 +65,7 @@ pub(crate) fn describe(plan: &Plan, without_events: &[BuiltIn]) -> String {
     text
 }
 
-/// A line for each fault that can happen, and the names of the others.
+/// Returns a line for each fault that can happen, and the names of the faults that cannot happen.
 fn faults(settings: &Settings) -> (Vec<String>, Vec<&'static str>) {
     let mut lines = Vec::new();
     let mut absent = vec!["delay", "losses", "duplicates", "reordering", "crashes"];
@@ -116,6 +121,7 @@ fn faults(settings: &Settings) -> (Vec<String>, Vec<&'static str>) {
     (lines, absent)
 }
 
+/// Returns the assumptions about when the actors start.
 fn starts(plan: &Plan) -> Vec<String> {
     let settings = &plan.machine.settings;
     let late = &settings.late_starters;

@@ -1,4 +1,5 @@
-//! Prints a timeline with a column for each actor. A group of servers can share one.
+//! Prints an execution of actors as a text table, with one row for each step and one column for each actor. A group of servers can
+//! share a column. A paused actor is shown as `zzz`, and a crashed actor as `down`.
 
 use std::{fmt, iter};
 
@@ -7,14 +8,14 @@ use fencepost_escape::printable;
 use super::timeline::{Row, Timeline};
 use super::wording::{actor_state, wrap};
 
-/// Cells wrap until the table is this wide, or they are `NARROWEST`.
+/// Cells are wrapped until the table fits into this many characters, but never to fewer than `NARROWEST` characters.
 const WIDTH: usize = 100;
 const NARROWEST: usize = 16;
 const GAP: usize = 2;
 
 struct Line<'a> {
     cells: Vec<&'a str>,
-    /// What belongs to no actor. It follows the time, across the other columns.
+    /// Text that belongs to no actor. It follows the time, and runs across the other columns.
     note: &'a str,
 }
 
@@ -44,7 +45,7 @@ impl fmt::Display for Timeline<'_> {
     }
 }
 
-/// The headings, and a line for each row.
+/// Returns the line of headings, and a line for each row. The actors in `grouped` share the column of the first of them.
 fn lines<'a>(names: &'a [String], grouped: &[usize], rows: &'a [Row]) -> Vec<Line<'a>> {
     let column = |actor| {
         if grouped.contains(&actor) {
@@ -107,6 +108,7 @@ fn lines<'a>(names: &'a [String], grouped: &[usize], rows: &'a [Row]) -> Vec<Lin
     lines
 }
 
+/// Returns the width of each column. A binary search finds the widest wrapping at which the table still fits.
 fn widths(lines: &[Line<'_>]) -> Vec<usize> {
     let wrapped_at = |limit| {
         Vec::from_iter((0..lines[0].cells.len()).map(|column| {

@@ -5,8 +5,11 @@ use fencepost_escape::markup;
 use super::timeline::{Row, Timeline};
 use crate::semantics::step::Input;
 
+/// The height of a row. All sizes are in pixels.
 const ROW: usize = 22;
+/// The estimated width of a character.
 const CHARACTER: usize = 7;
+/// The width of the left margin, which shows the times.
 const MARGIN: usize = 72;
 const INK: &str = "#1c2733";
 const LEASE: &str = "#2e9e6b";
@@ -52,6 +55,7 @@ pub(crate) fn svg(timeline: &Timeline<'_>) -> String {
     )
 }
 
+/// Draws the bars that mark leases, pauses and crashes in one row. `lanes` has the x coordinate of each actor.
 fn bars(row: &Row, lanes: &[usize], y: usize) -> String {
     let mut bars = String::new();
     for leases in row.world.ledger.leases_by_client() {
@@ -67,6 +71,7 @@ fn bars(row: &Row, lanes: &[usize], y: usize) -> String {
     bars
 }
 
+/// Draws an arrow for each message of the row, dashed if the message is lost, and a dot for any other move.
 fn arrows(row: &Row, lanes: &[usize], y: usize) -> String {
     let shapes = row.moves.iter().map(|made| {
         let x = lanes[made.actor];

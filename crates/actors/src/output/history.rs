@@ -1,4 +1,7 @@
-//! What a timeline remembers of an execution, to explain it.
+//! The details of an execution that a timeline keeps in order to explain a violation.
+//!
+//! A *move* is one thing that happens to one actor, such as the receipt of a message. An *event* says what a move means for the
+//! lock. A *world* is a state of the whole system, and a *reaction* is the result of running one of the actor's handlers.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -10,24 +13,26 @@ use crate::semantics::transition::{Machine, handlers_of};
 use crate::semantics::value::Value;
 use crate::semantics::world::World;
 
+/// One move, with its time and its effects.
 pub(super) struct Record {
     pub(super) time: Duration,
     pub(super) made: Move,
     pub(super) events: Vec<Event>,
-    /// Whether it receives a message that is older than the request for its sender's lease.
+    /// Whether the move receives a message that was sent before the request for its sender's lease.
     pub(super) predates_lease: bool,
     pub(super) changes_state: bool,
-    /// Whether its actor has saved anything before.
+    /// Whether the actor had saved anything before this move.
     pub(super) has_storage: bool,
+    /// The recipient and the content of each message that the move sends.
     pub(super) sends: Vec<(usize, Value)>,
-    /// The timers that it sets. No range cancels the timer.
+    /// The timers that the move sets, each with its range of durations. A range of `None` cancels the timer.
     pub(super) timers: Vec<(Value, Option<Range<Duration>>)>,
-    /// Whether it receives the answer to a read, with a value that is still current, and does nothing.
+    /// Whether the move receives the response to a read, with a value that is still current, and does nothing with it.
     pub(super) ignores_answer: bool,
 }
 
 impl Record {
-    /// The move starts from `world`.
+    /// Records the move `made`. `world` is the state before the move.
     pub(super) fn new(
         machine: &Machine,
         world: &World,
@@ -70,7 +75,7 @@ impl Record {
         self.made.input == Input::Start && !self.time.is_zero()
     }
 
-    /// Whether it is a fault, the end of one or a late start, or receives a message out of order or in vain.
+    /// Whether the move is a fault, the end of a fault or a late start, or receives a message out of order, or ignores a response.
     pub(super) fn is_unusual(&self) -> bool {
         let Move {
             input,
@@ -87,10 +92,10 @@ impl Record {
     }
 }
 
-/// A time in which a client has a quorum.
+/// A period in which a client has leases from a quorum of the servers, and so holds the lock.
 pub(super) struct Tenure {
     pub(super) client: usize,
-    /// The index of the record that begins it.
+    /// The index of the record that begins the period.
     pub(super) start: usize,
     pub(super) end: Option<End>,
 }
@@ -98,6 +103,6 @@ pub(super) struct Tenure {
 #[derive(Clone, Copy)]
 pub(super) enum End {
     Expiry(Duration),
-    /// With the index of its record.
+    /// The lock is released by the record with this index.
     Release(usize),
 }

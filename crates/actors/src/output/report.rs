@@ -1,4 +1,7 @@
 //! A report as text: the executions, the table of verdicts, and the closing block.
+//!
+//! An *entry* is the result for one property. A *tolerated* violation does not fail the check. A property is *vacuous* if the
+//! situation that it is about never arises.
 
 use std::fmt;
 
@@ -36,7 +39,7 @@ impl Report {
         text
     }
 
-    /// The table and the closing block. A brief table counts the lesser properties that pass.
+    /// Renders the table of verdicts and the closing block. A brief table lists the main properties, and only counts the others.
     pub(crate) fn verdict_text(&self, is_brief: bool) -> String {
         let status = match self.exit_code() {
             0 => "Passed",
@@ -80,7 +83,8 @@ impl Report {
         format!("{text}\n{result}{}", self.assumptions)
     }
 
-    /// Whether it fails, is the user's own, is a harm to the data, or is the first property of exclusion.
+    /// Whether a brief table lists the entry. It lists every property that does not pass, the user's own properties, the properties
+    /// about damage to the data, and the first property about mutual exclusion.
     fn is_main(&self, entry: &Entry) -> bool {
         let mut built_in = self.entries.iter().filter_map(|other| other.built_in);
         let exclusion = built_in.find(|property| {

@@ -1,4 +1,7 @@
 //! Says in a few sentences whether the lock works and whether the data is safe.
+//!
+//! An *entry* is the result for one property, which is either built in or the user's *own*. `BuiltIn::HARMS` lists the properties
+//! about damage to the data. A *tolerated* violation does not fail the check, and gets a sentence of its own.
 
 use crate::report::{Entry, Verdict};
 use crate::semantics::property::BuiltIn::{
@@ -57,7 +60,8 @@ pub(super) fn sentences(entries: &[Entry]) -> String {
     sentences.join(". ") + "."
 }
 
-/// Unless the verdicts cover the subject, a pass names only what is proved.
+/// Returns the sentence about the lock or the data, which `name` selects. `good` and `bad` are its endings for a pass and a failure.
+/// `is_covered` says whether enough was checked to claim `good`. If it is false, a pass names only one proved property.
 fn subject(
     name: &str,
     good: &str,

@@ -1,4 +1,7 @@
-//! The words for steps, events and states.
+//! Puts the steps, events and states of actors into words, for reports and for the Explorer.
+//!
+//! A *move* is one thing that happens to one actor, and an *event* says what the move means for the lock. A *step* is usually one
+//! move. Servers in *lockstep* take their matching moves together, so such a step has a move for each server.
 
 use fencepost_escape::printable;
 
@@ -33,7 +36,7 @@ pub(super) fn wrap(text: &str, width: usize) -> Vec<String> {
     lines
 }
 
-/// A label, and from column `indent` a text that is wrapped to 100 columns.
+/// Formats a label, followed by a text that starts at column `indent` and is wrapped to 100 columns.
 pub(crate) fn field(label: &str, indent: usize, text: &str) -> String {
     let lines = wrap(&printable(text), 100 - indent);
     format!(
@@ -50,7 +53,7 @@ pub(crate) fn step(settings: &Settings, step: &Step) -> String {
     sentences(settings, &made).join("; ")
 }
 
-/// One sentence for each move, or one for all if every server in lockstep does the same.
+/// Returns one sentence for each move, or a single sentence if every server in lockstep does the same.
 pub(crate) fn sentences(settings: &Settings, made: &[Made]) -> Vec<String> {
     let mut names: Vec<_> = settings.names.iter().map(String::as_str).collect();
     let separate = made.iter().map(|it| sentence(&names, it)).collect();
@@ -64,6 +67,7 @@ pub(crate) fn sentences(settings: &Settings, made: &[Made]) -> Vec<String> {
         names[*server] = "each server";
     }
     let (_, first) = &made[0];
+    // If all moves belong to one actor, that actor is receiving the replies of the servers.
     let is_reply = made.iter().all(|it| it.0.actor == made[0].0.actor);
     let effects =
         |events: &[Event]| -> Vec<_> { events.iter().map(|it| (it.client, it.kind)).collect() };

@@ -1,4 +1,10 @@
-//! What a search finds out.
+//! Collects the results of a search of actors, from which the verdicts are derived.
+//!
+//! A *fact* is something about a state that a verdict can depend on, such as a violation. The search merges sets of clock values, so
+//! it can see facts that no real execution has. A fact is therefore *confirmed* only when an execution with exact times reaches it.
+//!
+//! A property is *vacuous* if the situation that it is about never arises. `Evidence::Held` shows that the situation has arisen
+//! without a violation. A *link* holds the messages in flight from one actor to another.
 
 use std::collections::BTreeMap;
 
@@ -8,15 +14,15 @@ use crate::semantics::property::{BuiltIn, Evidence};
 use crate::semantics::step::Path;
 use crate::semantics::world::World;
 
-/// Something about a state that a verdict can depend on. `property` counts the checked ones.
+/// Something about a state that a verdict can depend on. `property` is an index into `Plan::checked`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Fact {
     Evidence {
         property: usize,
         evidence: Evidence,
     },
-    /// A client has a server's lease, or else a quorum or work. Mutual exclusion is not vacuous if two
-    /// clients can get the same, even in different executions.
+    /// A client has the lease of `server`. If `server` is `None`, the client has a quorum or is in its critical section. Mutual
+    /// exclusion is not vacuous if two clients can each get the same thing, even in different executions.
     Holder {
         property: usize,
         server: Option<usize>,
@@ -70,7 +76,7 @@ impl Fact {
         facts
     }
 
-    /// Whether it only shows that a property is not vacuous, or that a condition can hold.
+    /// Whether the fact only shows that a property is not vacuous, or that a condition can hold.
     pub(super) fn is_harmless(&self) -> bool {
         matches!(
             self,
@@ -82,7 +88,7 @@ impl Fact {
         )
     }
 
-    /// Whether its execution is a counterexample.
+    /// Whether an execution that reaches the fact is a counterexample.
     pub(super) fn is_violation(&self) -> bool {
         matches!(
             self,
@@ -107,7 +113,7 @@ impl Fact {
 pub(crate) struct Confirmed {
     /// For each checked property, the worst evidence.
     pub(crate) evidence: Vec<Option<(Evidence, Path)>>,
-    /// The first client of each property and server.
+    /// For each pair of a property and a server, the client of a confirmed `Fact::Holder`.
     holders: BTreeMap<(usize, Option<usize>), usize>,
     pub(crate) failure: Option<(Failure, Path)>,
     pub(crate) full_link: Option<Path>,
@@ -128,7 +134,7 @@ impl Confirmed {
             .map(|(evidence, _)| *evidence)
     }
 
-    /// Whether the fact would add anything.
+    /// Whether adding the fact would give new information.
     pub(super) fn lacks(&self, fact: &Fact) -> bool {
         match *fact {
             Fact::Evidence { property, evidence } => self.worst(property) < Some(evidence),
@@ -157,6 +163,7 @@ impl Confirmed {
                 server,
                 client,
             } => {
+                // `lacks` has ruled out the same client, so an existing entry means that a second client can be the holder.
                 if self.holders.insert((property, server), client).is_some() {
                     self.evidence[property] = Some((Evidence::Held, path));
                 }
@@ -167,7 +174,7 @@ impl Confirmed {
         }
     }
 
-    /// Whether a violation fails the check, as far as the search has come. One is tolerated only once the data has events.
+    /// Whether a violation found so far fails the check. A violation is tolerated only once events about the data have been seen.
     pub(crate) fn has_violation(&self, plan: &Plan) -> bool {
         plan.checked().enumerate().any(|(index, property)| {
             self.worst(index) == Some(Evidence::Violated)
@@ -192,7 +199,7 @@ impl Confirmed {
 /// How often a fact has appeared without being confirmed.
 pub(super) struct Sightings {
     pub(super) count: usize,
-    /// The number of states at which a more exact search looks for it, unless that has happened.
+    /// The number of states at which a more exact search looks for the fact, or `None` if that search has already run.
     pub(super) refine_at: Option<usize>,
 }
 
@@ -217,6 +224,7 @@ impl Findings {
         self.is_complete && self.confirmed.full_link.is_none()
     }
 
+    /// Whether an unconfirmed fact could still change the verdict on this property.
     pub(crate) fn is_in_doubt(&self, property: usize) -> bool {
         self.unconfirmed
             .keys()

@@ -1,4 +1,8 @@
-//! Stops a search at its limits, and says what has grown.
+//! Stops a search of actors at its limits on states, time and memory, and advises the user on how to make the search smaller.
+//!
+//! A *world* is a state of the system without its clock values. A *state* of the search is a world with a *zone*, which is a set of
+//! clock values, so one world can have many states. A *boundary* is a condition with which the user limits the worlds that are
+//! searched.
 
 use std::collections::HashSet;
 use std::time::Instant;
@@ -12,12 +16,12 @@ use crate::semantics::transition::Machine;
 use crate::semantics::value::Value;
 use crate::semantics::world::World;
 
-/// Asking the system costs as much as several states.
+/// The memory in use is read only this often, because asking the operating system costs as much as searching several states.
 const STATES_PER_MEMORY_CHECK: usize = 256;
-/// The free memory takes several files to read.
+/// The free memory is checked less often, because that requires reading several files.
 const STATES_PER_SYSTEM_CHECK: usize = 2048;
 
-/// The limit that forbids a further state, and the way to more states.
+/// If a limit forbids a further state, returns a description of the limit and the advice on how to raise it.
 pub(super) fn reached(plan: &Plan, began: Instant, states: usize) -> Option<(String, &str)> {
     let exceeds = |megabytes: usize| {
         states.is_multiple_of(STATES_PER_MEMORY_CHECK)
@@ -43,6 +47,7 @@ pub(super) fn reached(plan: &Plan, began: Instant, states: usize) -> Option<(Str
     }
 }
 
+/// Statistics about the worlds found so far, which show what makes the search large.
 #[derive(Default)]
 pub(super) struct Growth {
     actors: Vec<ActorGrowth>,
@@ -54,7 +59,7 @@ pub(super) struct Growth {
 struct ActorGrowth {
     states: HashSet<u64, FixedState>,
     newest: Option<Value>,
-    /// How many worlds came before its newest state.
+    /// The number of worlds that were found before this actor's newest state.
     found_after: usize,
 }
 
@@ -76,7 +81,9 @@ impl Growth {
         }
     }
 
-    /// Wider margins help only a pass that `is_refining` what merged zones have left open.
+    /// Returns advice for a search that has stopped after so many `worlds` and `states`. The ratios below are heuristics that only
+    /// choose the wording. Wider margins between durations are suggested only if the pass `is_refining`, which means that it
+    /// examines what a pass with merged zones left undecided.
     pub(super) fn advice(
         &self,
         machine: &Machine,
@@ -89,6 +96,7 @@ impl Growth {
         if settings.faults.iter().any(|fault| !fault.count.is_zero()) {
             smaller += " or faults";
         }
+        // An actor counts as still growing if it gained a state in the second half of the search.
         let growing = self
             .actors
             .iter()

@@ -1,4 +1,11 @@
-//! Turns a trail of states into an execution with exact times, if it has one.
+//! Turns a path that the search has found into an execution with exact times, if such an execution exists.
+//!
+//! The search works with *worlds* (states without clock values) and *zones* (sets of clock values). A *trail* lists the hashes of
+//! the states along a path. The search may have merged zones, so a trail is not always possible. It also renames interchangeable
+//! servers, and *folds* repeated messages into one message.
+//!
+//! The replay follows the trail with exact zones (`follow`), chooses how long to wait after each step (`waits`), and restores the
+//! servers' names (`with_true_names`). It then runs the result step by step, to confirm that every step is possible.
 
 use std::borrow::Cow;
 
@@ -12,20 +19,24 @@ use crate::semantics::step::{Input, Move, Path, Step};
 use crate::semantics::transition::Machine;
 use crate::semantics::world::World;
 
-/// How many ways of following a trail are kept. The trail of an exact search needs only the first.
+/// The number of alternative zones that are kept at each position of a trail. The trail of an exact search needs only the first.
 const WIDTH: usize = 16;
 
-/// A `Successor` on the trail.
+/// One transition along the trail, copied from a `Successor`. It is unrelated to the links of the network.
 struct Link {
     /// An index into the links of the step before.
     parent: usize,
-    /// The moves of each step, with a step for each move of the prelude.
+    /// The moves of each step. Each move of the successor's `prelude`, which precedes its main step, is a step of its own.
     steps: Vec<Vec<Move>>,
+    /// The clock values before the transition at which the transition is possible.
     guard: Zone,
     renaming: Renaming,
+    /// For each clock after the transition, the clock that it continues, or `None` for a new clock.
     sources: Vec<Option<usize>>,
+    /// The clock values immediately after the transition.
     on_arrival: Zone,
     world: World,
+    /// The clock values after time has passed in `world`.
     zone: Zone,
 }
 
@@ -102,7 +113,7 @@ fn follow(machine: &Machine, selection: Selection<'_>, trail: &[Fingerprint]) ->
     Some(chain)
 }
 
-/// The ticks that pass after each link. They are chosen backwards, where no choice is a dead end.
+/// Returns the ticks that pass after each link. They are chosen from the last link backwards, so that no choice is a dead end.
 fn waits(links: &[Link]) -> Option<Vec<Time>> {
     let mut values = point(Cow::Borrowed(&links.last()?.on_arrival))?;
     let mut waits = Vec::new();
@@ -133,6 +144,7 @@ fn point(mut zone: Cow<'_, Zone>) -> Option<Vec<Time>> {
     Some((0..zone.clocks()).map(|clock| zone.latest(clock)).collect())
 }
 
+/// Restricts the zone to one value of a clock. Returns `None` if the zone does not allow that value.
 fn fix(zone: Cow<'_, Zone>, clock: usize, value: Time) -> Option<Cow<'_, Zone>> {
     Zone::at_least(Zone::at_most(zone, clock, value)?, clock, value)
 }

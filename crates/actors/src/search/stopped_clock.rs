@@ -1,10 +1,11 @@
-//! Finds actors that answer each other for ever without delay, so that no lease would expire.
+//! Detects actors that answer each other forever without any delay. Time would then stop, and no lease would ever expire.
 //!
-//! Only a message without delay is due as soon as it exists. So time can always pass, unless the
-//! first delivery of each world leads round a cycle.
+//! A *world* is a state of the system without its clock values, and its *key* is its hash. A message is *due* if it must be
+//! delivered before time can pass. Only a message without delay is due as soon as it is sent. So time can always pass, unless taking
+//! the first possible delivery in each world leads round a cycle.
 //!
-//! A reduced search skips worlds, so it cannot follow their first deliveries. It only rules out a
-//! cycle of deliveries in any order, and otherwise leaves the question to the full search.
+//! A search with partial-order reduction skips worlds, so it cannot follow their first deliveries. It only rules out a cycle of
+//! deliveries in any order, and otherwise leaves the question to the full search.
 
 use std::collections::HashMap;
 use std::iter;
@@ -21,6 +22,7 @@ use crate::semantics::world::World;
 /// Beyond a boundary, this many deliveries in one instant count as endless.
 const MAX_DELIVERIES: usize = 200;
 
+/// Whether the step takes a message from a network without delay, and uses no fault.
 pub(super) fn is_instant_delivery(machine: &Machine, step: &Step) -> bool {
     machine.settings.delay == AtMost(Duration::ZERO)
         && !step.moves().iter().any(Move::is_hold)
@@ -38,7 +40,8 @@ pub(super) fn is_instant_delivery(machine: &Machine, step: &Step) -> bool {
         )
 }
 
-/// A loop that counts its rounds leaves the boundary instead of closing a cycle. This follows it.
+/// Whether deliveries go on endlessly from a world outside the *boundary*, the user's limit on the searched states. A loop that
+/// increments a counter never closes a cycle, and leaves the boundary instead.
 pub(super) fn keeps_delivering(machine: &Machine, outside: &World) -> bool {
     let next = |world: &World| {
         let steps = enabled(machine, world);
@@ -55,7 +58,7 @@ pub(super) fn keeps_delivering(machine: &Machine, outside: &World) -> bool {
 
 #[derive(Default)]
 pub(super) struct FirstDeliveries {
-    /// From the key of a world to that of its successor, and the number of one of its states.
+    /// Maps the key of a world to a pair: the key of the world after its first delivery, and the number of one of its own states.
     edges: HashMap<u64, (u64, usize), FixedState>,
 }
 
@@ -64,7 +67,7 @@ impl FirstDeliveries {
         self.edges.entry(from).or_insert((to, state));
     }
 
-    /// The earliest state on any cycle.
+    /// Returns the lowest number of a state on any cycle.
     pub(super) fn find_cycle(mut self) -> Option<usize> {
         let starts = Vec::from_iter(self.edges.keys().copied());
         let cycles = starts.into_iter().flat_map(|mut key| {
@@ -100,7 +103,8 @@ impl AllDeliveries {
         }
     }
 
-    /// Removes the worlds to which no delivery leads, until none is left or only cycles feed them.
+    /// Whether the deliveries form a cycle. Like a topological sort, this repeatedly removes the worlds to which no delivery leads.
+    /// Any world that remains is on a cycle, or is reached from a cycle.
     pub(super) fn has_cycle(mut self) -> bool {
         self.edges.sort_unstable_by_key(|edge| edge.from);
         let mut incoming = HashMap::<u64, usize, FixedState>::default();

@@ -1,4 +1,9 @@
-//! The visited states: for each world, the zones that no other one covers.
+//! The set of states that a search of actors has visited.
+//!
+//! A state consists of a *world* (the actors, messages and timers), the number of faults that are left, and a *zone* (a set of clock
+//! values). A state *covers* another state of the same world if it has at least as many faults left and its zone includes the
+//! other's zone. The covered state then need not be searched. To *join* two zones is to replace them with one zone that contains
+//! both. The search's `Precision` decides when that happens.
 
 use std::collections::HashMap;
 use std::iter;
@@ -60,6 +65,7 @@ pub(super) struct Store {
     /// The numbers of each world's states that have not been replaced.
     worlds: HashMap<u64, smallvec::SmallVec<usize, 2>, FixedState>,
     states: Vec<Stored>,
+    /// Whether any zones have been joined. A joined zone can contain clock values that no execution reaches.
     pub(super) has_joined: bool,
 }
 
@@ -92,7 +98,7 @@ impl Store {
         self.worlds.len()
     }
 
-    /// Whether a known state can do all that this one can, or `None` for a new world.
+    /// Whether a stored state covers the given state. Returns `None` if the world is new.
     pub(super) fn covers(&self, key: u64, world: &World, zone: &Zone) -> Option<bool> {
         let mut known = self
             .worlds
@@ -149,8 +155,8 @@ impl Store {
         self.states[number].zone.is_none()
     }
 
-    /// Two ways from an initial state to `last`: as each world was first reached, which is shorter,
-    /// and through the parents, which always replays unless zones are merged.
+    /// Returns two paths from an initial state to `last`. The first path goes through the state in which each world was first
+    /// reached, and is shorter. The second path follows the real parents, and can always be replayed unless zones were joined.
     pub(super) fn trails(&self, last: Option<usize>) -> [Vec<Fingerprint>; 2] {
         [true, false].map(|takes_first| {
             let state = |number: usize| {

@@ -1,7 +1,8 @@
-//! Sorts interchangeable servers, so that states which differ only in their names count once.
+//! Symmetry reduction: sorts the servers that the user has declared interchangeable, so that states which differ only in the
+//! servers' names are searched once. A *world* is a state without its clock values, and a *zone* is a set of clock values.
 //!
-//! Any order is sound, because `Handlers`, `Condition` and `Settings` refuse whatever tells the
-//! servers apart. The ledger knows them only by their leases.
+//! Any order is sound, because `Handlers`, `Condition` and `Settings` reject anything that distinguishes the servers. The *ledger*,
+//! which tracks the lock for the built-in properties, knows the servers only by their leases.
 
 use std::mem;
 
@@ -15,14 +16,16 @@ use crate::semantics::world::World;
 /// The new id of each actor, unless nothing has moved.
 pub(super) type Renaming = Option<Vec<usize>>;
 
-/// What the world says of a server, whatever its name.
+/// The sort key of a server. It summarises what the world says about the server, and does not depend on the server's name.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Signature {
+    /// A hash of the server's state, timers, choices, messages and leases.
     discrete: u64,
     /// Breaks ties by the ages of its clocks.
     age: i64,
 }
 
+/// Sorts `servers` by their signatures, and renames them everywhere in `world`.
 pub(super) fn sort_servers(servers: &[usize], world: &mut World, zone: &Zone) -> Renaming {
     if servers.is_empty() || world.failure.is_some() {
         return None;
@@ -100,6 +103,7 @@ fn signatures(servers: &[usize], world: &World, zone: &Zone) -> SmallVec<Signatu
         );
     }
     for message in &world.network.messages {
+        // An end of the message that is an interchangeable server becomes `None`, so that its name is not hashed.
         let [src, dst] =
             [message.src, message.dst].map(|end| (!servers.contains(&end)).then_some(end));
         let server = if dst.is_none() {
@@ -130,6 +134,8 @@ fn age(zone: &Zone, countdown: Countdown) -> i64 {
     let Some(clock) = countdown.clock() else {
         return -FAR;
     };
+    // The zone is a matrix of bounds on the differences between clocks. Index 0 is the constant zero, so a clock has index `clock +
+    // 1`.
     let lead = |other| zone.at(clock + 1, other).min(FAR) - zone.at(other, clock + 1).min(FAR);
     (0..zone.clocks() + 1).map(lead).sum()
 }

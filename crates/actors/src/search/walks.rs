@@ -1,8 +1,9 @@
-//! Seeded random executions with exact times, which find deep violations and prove nothing.
+//! Runs seeded random executions of the actors (*walks*) with exact times, beside the exhaustive main search. Walks can find
+//! violations that lie many steps deep, but they prove nothing. A *fact* is something about a state that a verdict depends on.
 //!
-//! stateright's simulation checker does not serve here. It seeds all walks but the first from a
-//! generator that changes with the version of `rand`, keeps the last counterexample of a property
-//! instead of the first, and cannot be resumed between the states of another search.
+//! stateright's simulation checker is not suitable here. It seeds all walks but the first from a generator that changes with the
+//! version of `rand`, keeps the last counterexample of a property instead of the first, and cannot be resumed between the states of
+//! another search.
 
 use super::findings::Fact;
 use super::shrink::shrink;
@@ -14,6 +15,7 @@ use crate::semantics::transition::Machine;
 use crate::semantics::value::hash;
 use crate::semantics::world::World;
 
+/// The most steps in one walk.
 const LONGEST_WALK: usize = 300;
 
 /// The walks begin when the main search has computed this many successors.
@@ -66,15 +68,16 @@ impl Walks {
     }
 }
 
-/// The index of a random step. Each link of an actor has a random speed, until that actor's state
-/// changes. So some messages are overtaken by many others, which splits votes. Faults are rarer,
-/// so that some are left for the later steps.
+/// Returns the index of a random step. Each pair of a sender and a recipient has a random speed, which lasts until the recipient's
+/// state changes. So some messages are overtaken by many others, which splits votes. Faults are chosen less often, so that some
+/// faults are left for the later steps.
 fn choose(world: &World, steps: &[Step], seed: usize, depth: usize) -> usize {
     let weight = |step: &Step| {
         let source = step.moves().first().map(|made| {
             let sender = made.input.envelope().map(|sent| sent.src);
             (sender, made.actor, &world.actors[made.actor].state)
         });
+        // The speed is 1, 16, 256 or 4096.
         let speed = 1 << (hash(&(seed, source)) % 4 * 4);
         let has_fault = step.moves().iter().any(|made| made.fault.is_some());
         if has_fault { speed } else { 4 * speed }

@@ -1,4 +1,9 @@
-//! The messages in flight.
+//! The messages in flight between actors, with the hidden information that the built-in properties need about each message.
+//!
+//! A *link* holds the messages from one actor to another. The *ledger* is the part of a state that tracks the lock and the data. A
+//! *lease* is one server's promise to one client, and a *grant* starts when a client's leases reach the quorum. A client is *under*
+//! the newest grant that it has heard of, and a server's message *announces* a grant to it. The *basis* of a write is the value that
+//! the writer last read or wrote, and the write *descends from* that value.
 
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
@@ -11,11 +16,11 @@ pub(crate) struct Message {
     pub(crate) src: usize,
     pub(crate) dst: usize,
     pub(crate) msg: Value,
-    /// The ticks within which it arrives.
+    /// The time within which the message arrives.
     pub(crate) latest: Countdown,
-    /// Whether it stands for one or more equal messages. See `Machine::folds_resends`.
+    /// Whether this entry stands for one or more equal messages. See `Machine::folds_resends`.
     pub(crate) is_repeated: bool,
-    /// Whether it leaves only when its sender resumes.
+    /// Whether the sender paused before the message left, so that it leaves only when the sender resumes.
     pub(crate) is_held: bool,
     pub(crate) context: Context,
 }
@@ -77,7 +82,7 @@ impl Hash for Message {
 /// A client's grant. The greater of two references is the more recent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct GrantRef {
-    /// Among the ledger's grants.
+    /// An index into the ledger's grants.
     pub(crate) index: usize,
     /// Whether the client has since got leases that it may take for a quorum, although they never ran at the same
     /// time. Its actions may then rest on those leases or on this grant, so they cannot be judged.
@@ -109,7 +114,7 @@ pub(crate) struct Context {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct Network {
-    /// Sorted by link, and then in the order sent, unless `message_set` has forgotten that.
+    /// The messages, sorted by link. Within a link they are in the order sent, unless `message_set` has discarded that order.
     pub(crate) messages: Vec<Message>,
 }
 
@@ -124,7 +129,8 @@ impl Network {
         self.messages.chunk_by(Message::shares_link)
     }
 
-    /// Whether the message at `later` was sent after another of its link. A resend is as old as its original.
+    /// Whether the message at index `later` was sent after the message at `other` on the same link. A resend is as old as its
+    /// original.
     pub(crate) fn follows(&self, later: usize, other: usize) -> bool {
         other < later && self.messages[other].msg != self.messages[later].msg
     }
@@ -147,6 +153,7 @@ impl Network {
         }
     }
 
+    /// Removes a message. Its `ends_basis` flag passes to the previous message of the link.
     pub(crate) fn remove(&mut self, index: usize) {
         let removed = self.messages.remove(index);
         if index > self.link(removed.src, removed.dst).start {

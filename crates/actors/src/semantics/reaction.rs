@@ -1,4 +1,8 @@
-//! Calls the user's actors and event mapping.
+//! Runs one handler of a user's actor, and records the result (a *reaction*) in a form that does not depend on the user's types.
+//!
+//! States, messages and timers are interned as `Value`s. The user's *mapping* translates the messages and timeouts into *events*,
+//! such as a grant or a write. A *crash point* is a place among a handler's commands where a crash leaves a message sent but the
+//! state not saved, or the reverse.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -61,8 +65,9 @@ pub(crate) enum Call {
 /// The net effect of a handler's commands, in a canonical order.
 #[derive(Clone, Default, PartialEq)]
 pub(crate) struct Commands {
+    /// The recipient and the content of each message, sorted by recipient.
     pub(crate) sends: Vec<(usize, Value)>,
-    /// By the timer's key. No range cancels the timer.
+    /// The timers that are set, by their keys. A range of `None` cancels the timer.
     pub(crate) timers: BTreeMap<u64, (Value, Option<Range<Duration>>)>,
     pub(crate) choices: BTreeMap<String, Vec<Value>>,
     pub(crate) save: Option<Value>,
@@ -90,7 +95,7 @@ pub(crate) struct CrashPoint {
 }
 
 impl CrashPoint {
-    /// The events so far, except for a read whose answer has not left.
+    /// Sets the events that have happened before the crash. A read is left out if its response has not been sent.
     fn set_events(&mut self, so_far: &[Event]) {
         let Effects { commands, events } = &mut self.effects;
         *events = so_far.to_vec();
@@ -108,7 +113,7 @@ impl Reaction {
             .any(|event| is_wanted(event.kind))
     }
 
-    /// Whether an actor in this state does nothing at all.
+    /// Whether the handler did nothing: it left the state `before` unchanged, and had no commands and no events.
     pub(crate) fn is_idle(&self, before: Option<&Value>) -> bool {
         let Effects { commands, events } = &self.effects;
         before == Some(&self.state) && *commands == Commands::default() && events.is_empty()

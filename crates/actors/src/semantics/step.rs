@@ -1,4 +1,6 @@
-//! The steps of an execution.
+//! The steps of an execution of actors. A step is either the passing of time, which is counted in *ticks*, or a list of *moves*. A
+//! move is one thing that happens to one actor. The list has several moves if servers are in *lockstep*, which means that they all
+//! handle the same input in the same step.
 
 use std::time::Duration;
 
@@ -21,7 +23,7 @@ pub(crate) enum Step {
 pub(crate) struct Move {
     pub(crate) actor: usize,
     pub(crate) input: Input,
-    /// The index of the fault that it uses up.
+    /// The index, in the settings, of the fault whose budget this move uses.
     pub(crate) fault: Option<usize>,
     pub(crate) crash: Option<CrashInHandler>,
 }
@@ -41,10 +43,11 @@ pub(crate) struct CrashInHandler {
 pub(crate) enum Input {
     Start,
     Receive(Envelope),
-    /// The message also stays in flight.
+    /// The actor receives a duplicate, and the message also stays in flight.
     ReceiveCopy(Envelope),
     Lose(Envelope),
     Timeout(Value),
+    /// The actor makes the random choice with this key, and gets this value.
     Choose(String, Value),
     Pause(Limit<Duration>),
     /// A pause that keeps back what its actor has sent in the earlier moves of the step.
@@ -57,7 +60,7 @@ pub(crate) enum Input {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Envelope {
     pub(crate) src: usize,
-    /// The number of earlier messages on its link.
+    /// The number of earlier messages in flight from the same sender to the same recipient.
     pub(crate) position: usize,
     pub(crate) msg: Value,
 }

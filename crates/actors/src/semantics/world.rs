@@ -1,4 +1,10 @@
-//! The state of the whole system. Every time in it counts down from now, so there is no bound on time.
+//! A `World` is the state of the whole system of actors. Every time in it is a *countdown* of the ticks (units of time) that are
+//! left from now, so executions of any length can be represented.
+//!
+//! A *window* is a pair of countdowns, to the earliest and the latest moment at which a timer fires or a pause ends. A timer or
+//! message is *due* when its latest moment has come. A *deadline* is a timer that fires even during a pause. A *watchdog* limits how
+//! long a condition may hold. A *boundary* is the user's limit on the states that are searched. The *ledger* tracks leases and
+//! values for the built-in properties.
 
 use smallvec::SmallVec;
 
@@ -10,7 +16,7 @@ use super::reaction::Call;
 use super::value::Value;
 use crate::limit::Limit;
 
-/// One count for each fault of the settings.
+/// For each fault in the settings, the number of times that it can still happen.
 pub(crate) type FaultsLeft = SmallVec<Limit<u32>, 2>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -21,7 +27,8 @@ pub(crate) struct World {
     /// The random choices that actors have opened and not yet made. Sorted by actor, and then by key.
     pub(crate) choices: Vec<Choice>,
     pub(crate) network: Network,
-    /// Deadlines that have fired in a pause, and whose commands wait for its end. Sorted by actor.
+    /// Deadlines that fired during a pause, and whose commands wait for its end. Each entry is an actor and its handler, sorted by
+    /// actor.
     pub(crate) deferred: Vec<(usize, Call)>,
     /// For each of the machine's watchdogs, the time until its condition has lasted too long.
     pub(crate) watchdogs: Vec<Countdown>,
@@ -38,7 +45,7 @@ pub(crate) struct Process {
     pub(crate) state: Option<Value>,
     pub(crate) storage: Option<Value>,
     pub(crate) pause: Option<Window>,
-    /// Whether it has yet to start. Unless it is down until then, it has the state that it will start with.
+    /// Whether the actor has not started yet. Unless it is down until its start, `state` is the state that it will start with.
     pub(crate) is_unstarted: bool,
 }
 

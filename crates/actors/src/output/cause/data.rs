@@ -1,4 +1,9 @@
-//! Explains a stale write and a lost update.
+//! Explains a counterexample in which the data is damaged, and suggests a repair.
+//!
+//! A *stale write* is accepted under an older grant of the lock than an earlier write. In a *lost update*, a write replaces a value
+//! that its client has not seen. The *resource* is the actor that stores the data. A *tenure* is a period in which a client holds
+//! the lock. Throughout this file, `write` is the last write of the execution, and `replaced` is the previous write to the same
+//! resource.
 
 use super::{Explanation, Occurrence, Story};
 use crate::event::Kind;
@@ -6,6 +11,7 @@ use crate::semantics::property::BuiltIn;
 
 impl Story<'_> {
     pub(super) fn write(&self, property: BuiltIn) -> Option<Explanation> {
+        // `events` yields the newest event first.
         let mut writes = self.events().filter(|seen| seen.event.kind.is_write());
         let write = writes.next()?;
         let replaced = writes.find(|seen| seen.event.actor == write.event.actor)?;
@@ -46,6 +52,8 @@ impl Story<'_> {
         Some(explanation)
     }
 
+    /// Explains the violation if the writer received a current value after `replaced`, but did nothing with it. That step does not
+    /// count as a read. This explanation does not apply to a write with versions, which names the version that it builds on.
     fn ignored_answer(&self, replaced: &Occurrence, write: &Occurrence) -> Option<Explanation> {
         let answer = self.timeline.history[replaced.index..]
             .iter()
@@ -102,7 +110,7 @@ impl Story<'_> {
         }
     }
 
-    /// Why the writer's lock has not kept another write from following its read.
+    /// Explains why the writer's lock did not prevent another client's write between the writer's read and its write.
     fn unprotected_read(
         &self,
         read: &Occurrence,

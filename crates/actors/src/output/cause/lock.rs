@@ -1,4 +1,9 @@
-//! Explains overlapping leases, overlapping work, and tokens that do not rise.
+//! Explains a counterexample in which the lock fails, and suggests a repair: two leases overlap, two clients are in their critical
+//! sections at the same time, or the fencing tokens do not increase.
+//!
+//! A *lease* is one server's promise to one client. A *tenure* is a period in which a client has leases from a quorum of the
+//! servers. The *ledger* is the part of the final state that lists the leases. `Story::events` and `Story::tokens` yield the newest
+//! item first.
 
 use super::{Explanation, Occurrence, Story};
 use crate::event::Kind;
@@ -6,6 +11,8 @@ use crate::semantics::ledger::Lease;
 use crate::semantics::step::Input;
 
 impl Story<'_> {
+    /// Explains `grant-overlap` or `double-grant`. Either one server has given leases to two clients, or the quorums share no
+    /// server.
     pub(super) fn overlap(&self) -> Option<Explanation> {
         let leases = &self.timeline.world.ledger.leases;
         let grant_of = |lease: &Lease| {
@@ -28,7 +35,7 @@ impl Story<'_> {
         }
     }
 
-    /// One server has made both grants.
+    /// Explains why one server granted the lease `new` while its lease `old` was still running.
     fn second_lease(&self, old: &Occurrence, new: &Occurrence) -> Explanation {
         let server = new.event.actor;
         let [name, client, holder] =
@@ -101,7 +108,9 @@ impl Story<'_> {
         }
     }
 
+    /// Explains `belief-overlap`, in which two clients are in their critical sections at the same time.
     pub(super) fn belief(&self) -> Option<Explanation> {
+        // Finds the first `StartWork` of the client that no `EndWork` and no restart has followed.
         let start_of = |client| {
             let own = self
                 .events()
@@ -130,7 +139,7 @@ impl Story<'_> {
         })
     }
 
-    /// Names the last token that contradicts an earlier one.
+    /// Explains `token-order`, by naming the last token that contradicts an earlier token.
     pub(super) fn token(&self) -> Option<Explanation> {
         let tokens = Vec::from_iter(self.tokens());
         let tenure = |seen: &Occurrence| {
@@ -141,6 +150,7 @@ impl Story<'_> {
             .iter()
             .enumerate()
             .flat_map(|(position, new)| tokens[position + 1..].iter().map(move |old| (old, new)));
+        // Two tokens conflict if different clients have the same token, or if the later tenure has the lower token.
         let conflict = pairs.clone().find(|((old, old_token), (new, new_token))| {
             if old_token == new_token {
                 old.event.client != new.event.client

@@ -1,5 +1,8 @@
 //! Explains in a few sentences how a counterexample comes about. A repair is suggested only if the execution shows that the
 //! design does not already have that repair.
+//!
+//! The counterexample is an execution of the user's actors. Its *history* has a `Record` for each move of an actor. An *event* says
+//! what a move means for the lock, such as a grant or a write. A *tenure* is a period in which a client holds the lock.
 
 mod data;
 mod drift;
@@ -15,7 +18,7 @@ use crate::plan::Property;
 use crate::semantics::property::BuiltIn;
 use crate::semantics::step::Input;
 
-/// Further faults are only counted.
+/// The number of faults that an explanation describes. Further faults are only counted.
 const MOST_FAULTS: usize = 3;
 
 /// The field `Cause` for a property that the last step violates, and `Fix` if there is one.
@@ -43,6 +46,7 @@ pub(crate) fn explain(timeline: &Timeline<'_>, name: &str) -> Option<String> {
     Some(text)
 }
 
+/// The counterexample that is being explained, with the names of its actors.
 struct Story<'a> {
     timeline: &'a Timeline<'a>,
     names: &'a [String],
@@ -65,6 +69,7 @@ struct Occurrence {
 }
 
 impl Story<'_> {
+    /// Returns " at" and the time, or an empty string if the system has no clock.
     fn at(&self, when: Duration) -> String {
         let tick = self.timeline.plan.machine.settings.tick;
         tick.map_or(String::new(), |_| format!(" at {}", time(when)))
@@ -75,7 +80,7 @@ impl Story<'_> {
         sentence(&names, &(record.made.clone(), Vec::new())) + &self.at(record.time)
     }
 
-    /// The newest comes first.
+    /// Returns the events of the execution, newest first.
     fn events(&self) -> impl Iterator<Item = Occurrence> {
         let records = self.timeline.history.iter().enumerate().rev();
         records.flat_map(|(index, record)| {
@@ -95,7 +100,7 @@ impl Story<'_> {
         })
     }
 
-    /// The last time that the client has got the lock, up to the record with this index.
+    /// Returns the client's last tenure that starts no later than the record with this index.
     fn tenure(&self, client: usize, index: usize) -> Option<&Tenure> {
         let mut tenures = self.timeline.tenures.iter();
         tenures.rfind(|tenure| tenure.client == client && tenure.start <= index)
@@ -128,6 +133,7 @@ impl Story<'_> {
         (!starts.is_empty()).then(|| starts.join("; "))
     }
 
+    /// Describes the faults of the execution in one sentence.
     fn faults(&self) -> String {
         let history = &self.timeline.history;
         let (mut faults, mut losses) = (Vec::new(), Vec::new());
@@ -157,6 +163,7 @@ impl Story<'_> {
                     ));
                 }
                 _ if made.fault.is_some() || made.crash.is_some() => faults.push(self.step(record)),
+                // A position above 0 means that the message has overtaken an earlier message from the same sender.
                 input if input.envelope().is_some_and(|sent| sent.position > 0) => {
                     faults.push(self.step(record) + " out of order");
                 }
