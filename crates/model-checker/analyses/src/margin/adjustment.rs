@@ -1,4 +1,7 @@
-//! Chooses round values for one duration, each beyond the threshold of the latest counterexample.
+//! Proposes new values for one duration, such as a lease, when `margin` looks for a setting that prevents a violation.
+//!
+//! A *threshold* is the last value at which the latest counterexample is still possible. Each proposal is a round value beyond the
+//! threshold. The *direction* is 1 if the duration must grow, and -1 if it must shrink. Durations are in nanoseconds.
 
 use fencepost_document::duration;
 
@@ -10,7 +13,7 @@ const SECOND: i64 = 1_000_000_000;
 /// The most values that are checked for one parameter.
 const ATTEMPTS: usize = 8;
 
-/// After this many, each value is at least twice as far from the configured one as the last.
+/// After this many proposals, each value is at least twice as far from the configured value as the previous proposal.
 const SMALL_STEPS: usize = 4;
 
 /// Further values are at most this many times shorter than the first, because short periods make large searches.
@@ -47,6 +50,7 @@ impl Adjustment {
             SMALL_STEPS..ATTEMPTS => (2 * value - self.configured).max(value / 2),
             _ => return None,
         };
+        // Multiplying by the direction makes `max` pick the value that lies further in that direction.
         let further = (last * direction).max(least * direction) * direction;
         let next = round_beyond(further, direction, unit)?;
         self.proposed.push(next);

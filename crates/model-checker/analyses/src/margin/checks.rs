@@ -1,5 +1,10 @@
 //! Runs the checks of `margin`, which bisects the values of one key to find where the verdict changes.
 //! Each check passes what it has learned on to the next check.
+//!
+//! A *key* is the setting that varies, and an *edge* is a pair of neighbouring values with different verdicts. If the key is the
+//! length of a pause, the proof for one length can often be *extended* to longer pauses, which saves their checks. A *sketch* is the
+//! events of a counterexample without their times. If a sketch also fits another value, that value is probably unsafe too. A *timed*
+//! model has real durations, and its search builds *automata* that the next check can reuse.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -82,7 +87,7 @@ impl<'a, E> Checks<'a, E> {
         Ok(Some(check))
     }
 
-    /// The pauses to which the next proof should be extended, unless one has been.
+    /// Returns the range of pauses to which the next proof should be extended, or `None` if no extension is wanted or one exists.
     fn longer_pauses(&self) -> Option<PauseRange> {
         let mut results = self.results.iter();
         let violated = results.find(|it| Probe::of(it.1) == Probe::Violated);
@@ -122,7 +127,7 @@ impl<E> Checker for Checks<'_, E> {
         if is_extended && Verdict::of(&check) == Verdict::Safe {
             self.extended.insert(value);
         }
-        // A proof without pauses cannot be extended, but that of the shortest one can.
+        // A proof without pauses cannot be extended, but a proof for the shortest pause can.
         if value == 0
             && has_passed
             && pauses.is_some_and(|it| it.longest > self.range.resolution)

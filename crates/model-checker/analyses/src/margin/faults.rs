@@ -1,4 +1,8 @@
-//! Finds the faults that are enough for a violation, by turning the others off.
+//! Finds a small set of faults that is enough for a violation, so that `margin` can name the cause. It turns off one fault at a
+//! time, and leaves the fault off if the property is still violated.
+//!
+//! A *key* is the dotted name of a setting, such as `network.lock.loss`. A *declared* fault is defined by the model's own code. A
+//! *sketch* is the events of a counterexample without their times.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -12,7 +16,7 @@ use super::schedule::sketch_of;
 use super::trials::Trials;
 use super::verdict::Probe;
 
-/// The table and the last part of a fault's keys. `clock.rate` is another way to write a drift.
+/// Returns the first part of a fault's keys, and the names that can end them. `clock.rate` is another way to write a drift.
 fn keys(kind: FaultKind) -> (&'static str, &'static [&'static str]) {
     match kind {
         Declared => ("adversary", &[]),
@@ -48,7 +52,7 @@ impl Fault {
         (parts[0] == table).then_some(Fault { kind, key })
     }
 
-    /// The settings that turn it off, the preferred one first.
+    /// Returns the settings that turn this fault off, with the preferred setting first.
     fn turned_off(&self) -> impl Iterator<Item = Override> {
         let (table, name) = self.key.rsplit_once('.').unwrap_or_default();
         let (name, values): (_, &[_]) = match self.kind {
@@ -125,7 +129,8 @@ impl Plan<'_> {
             }
         }
         let mut needed = Vec::new();
-        // A search that was cut off gets a second turn, when fewer faults may be left.
+        // If a limit stops the search without a fault, the fault gets a second turn, when fewer faults may be left. The flag in each
+        // pair is true for the first turn.
         let mut turns = VecDeque::from_iter(used.into_iter().map(|it| (it, true)));
         while let Some((fault, is_first)) = turns.pop_front() {
             trials.begin_question();

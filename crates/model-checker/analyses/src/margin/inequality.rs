@@ -1,6 +1,9 @@
 //! The condition on durations under which a counterexample is possible, such as "the pause is longer than the lease".
 //!
 //! The condition is a linear inequality over the model's durations. `margin` prints it to explain why a value is unsafe.
+//!
+//! Durations are in nanoseconds. A *key* is the name of the setting for a duration, and a *schedule* is the order of a
+//! counterexample's events.
 
 use fencepost_document::collections::OrderBy;
 use fencepost_document::fraction::Fraction;
@@ -62,6 +65,8 @@ impl Threshold {
         self.key == other.key && self.direction == other.direction
     }
 
+    /// Returns the first value beyond `last` that is a multiple of the unit, or of a millisecond if that is longer. It is at least
+    /// 0.
     pub(super) fn just_beyond(&self) -> i64 {
         let first = self.last + self.direction;
         (first + self.direction * (-self.direction * first).rem_euclid(self.unit.max(MILLISECOND)))
@@ -141,6 +146,7 @@ impl Inequality {
                 key: term.key.clone()?,
                 value: term.value,
                 unit: term.unit,
+                // The first element of `terms()` is the numerator. A duration with a positive coefficient must shrink.
                 direction: -inverse.terms().0.signum(),
                 last: last.try_into().ok()?,
                 inequality: self.clone(),

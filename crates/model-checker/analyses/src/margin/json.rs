@@ -1,4 +1,7 @@
 //! The JSON report of `margin`, specified in `docs/margin.schema.json`.
+//!
+//! `margin` varies one setting, the *key*, to find where the verdict changes. A *point* is a value with its verdict, and the *edge*
+//! is the value whose check the report shows. A *remedy* is a change of settings that was tried against the violation.
 
 use fencepost_check::CheckResult;
 use fencepost_loader::Override;
@@ -93,6 +96,7 @@ fn report(margin: &Margin, invocation: &Invocation) -> serde_json::Result<Value>
     }))
 }
 
+/// Returns the JSON report of one check, as `fencepost check` would write it.
 fn view(check: &CheckResult, invocation: &Invocation) -> serde_json::Result<Value> {
     serde_json::from_str(&report::formats::json::report(
         report::Results::of_model(check),
@@ -100,6 +104,8 @@ fn view(check: &CheckResult, invocation: &Invocation) -> serde_json::Result<Valu
     )?)
 }
 
+/// Sorts the attempted remedies into three lists. A changed duration is a suggestion if it was proved safe, and is otherwise
+/// rejected. Any other change is an alternative.
 fn remedies(
     remedies: &Remedies,
     plan: &Plan,

@@ -1,4 +1,8 @@
 //! Study guide 6.2: a tick-by-tick table of the baseline run, and the arithmetic behind its lease intervals.
+//!
+//! In the *baseline run*, client A acquires the lock and pauses until its lease has expired. Client B acquires the lock and writes,
+//! and then A's late write overwrites B's value. A *tick* is the unit of time. A *claim* is a statement of the guide, together with
+//! whether the run confirms it.
 
 use fencepost_language::program::{ClientId, LockId};
 use fencepost_schedule::Execution;
@@ -57,7 +61,7 @@ fn events(trace: &Trace, tick: u64) -> Vec<String> {
             let describe = || describe_event(trace, position);
             match &step.event {
                 Event::Act { .. } if step.tick == tick => Some(describe()),
-                // "a tick passes; A's lease expires"
+                // A tick is described as in "a tick passes; A's lease expires". Only the part after the semicolon is shown.
                 Event::Tick if step.seen_at() == tick => describe()
                     .split_once("; ")
                     .map(|(_, rest)| rest.to_string()),
@@ -78,6 +82,7 @@ pub(super) fn holder(execution: &Execution, tick: u64) -> String {
     }
 }
 
+/// Returns the tick of the client's write.
 fn written(execution: &Execution, client: ClientId) -> Result<u64, StudyError> {
     let write = execution.wrote_at(client);
     write

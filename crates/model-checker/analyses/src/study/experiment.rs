@@ -1,4 +1,8 @@
 //! A builder for variations of the study guide's baseline run (section 6.1).
+//!
+//! In the *baseline run*, client A acquires the lock and pauses, client B arrives and writes, and A then writes too late. An
+//! experiment is one fixed execution, and not a search. A *tick* is the unit of time, and a *round* is one pass through a client's
+//! program. The plan has a *course* for each client. A `Free` course gives only the client's arrival, pauses and rounds.
 
 use std::sync::{LazyLock, OnceLock};
 
@@ -123,7 +127,8 @@ impl Experiment {
     /// # Errors
     /// If the model does not allow it.
     pub fn run(&self) -> Result<Execution, StudyError> {
-        // The guide's tables cover grants and effects, not beliefs.
+        // The guide's tables cover the grants of the lock and the effects on the data, but not whether a client believes that it
+        // holds the lock.
         let is_monitored = |property: &Property| property.level() != Level::Beliefs;
         let properties = Property::ALL.into_iter().filter(is_monitored);
         Ok(Execution::watched(self.model()?, &self.plan, properties)?)

@@ -74,11 +74,11 @@ pub(super) struct CellRun {
     pub(super) leases: Leases,
 }
 
-/// How the leases of a run lie to each other.
+/// How the leases of a run relate to each other in time.
 #[derive(Clone, Copy)]
 pub(super) struct Leases {
     pub(super) overlap: bool,
-    /// Whether one begins in the tick in which another ends.
+    /// Whether a lease begins in the tick in which another lease ends.
     pub(super) touch: bool,
 }
 
@@ -94,7 +94,7 @@ impl Leases {
     }
 }
 
-/// Three sections use these, so they are executed once.
+/// Returns the scheduled run of every cell. Three sections of the guide use these runs, so they are cached.
 pub(super) fn runs(fencing: Fencing) -> Result<Vec<CellRun>, StudyError> {
     static KNOWN: Mutex<Vec<(Fencing, Vec<CellRun>)>> = Mutex::new(Vec::new());
     let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
@@ -142,8 +142,8 @@ pub fn searched(fencing: Fencing, searches: &SearchOptions<'_>) -> Result<Vec<Ce
     Ok(cells)
 }
 
-/// The outcomes of pauses that lie between two known ones. A cell has every schedule of the cells
-/// to its left, so its outcome is at least as bad.
+/// Returns the outcomes of `pauses`, which lie between a shorter pause with the outcome `best` and a longer pause with the outcome
+/// `worst`. A cell has every schedule of the cells to its left, so its outcome is at least as bad.
 fn bisect(
     pauses: &[u16],
     best: Outcome,

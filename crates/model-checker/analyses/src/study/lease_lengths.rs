@@ -1,4 +1,8 @@
 //! Study guide 6.5: varies lease and pause lengths, and compares the guide's grid with exhaustive search.
+//!
+//! Each *cell* of the grid is a lease length (`ttl`) with a length of client A's pause, both in ticks. The `written` grid runs the
+//! guide's single schedule in each cell, and the `searched` grid tries every schedule. `comes` is the tick in which client B
+//! arrives. A *claim* is a statement of the guide, together with whether the results confirm it.
 
 use fencepost_loader::Fencing;
 use fencepost_schedule::Execution;
@@ -158,6 +162,7 @@ fn difference(written: &[Cell], searched: &[Cell]) -> String {
     format!("{}{}", paragraph(&commentary), named.concat())
 }
 
+/// Counts the outcomes in both grids for each fencing rule.
 fn by_rule(
     written: &[Cell],
     searched: &[Cell],
@@ -195,6 +200,7 @@ fn by_rule(
     ))
 }
 
+/// Explains a cell in which an update is lost without a stale write, and which fencing of writes therefore does not fix.
 fn boundary(searched: &[Cell], searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     let only_lost = |cell: &&Cell| cell.outcome == Outcome::LostUpdate && cell.ttl == 10;
     let Some(cell) = searched.iter().find(only_lost) else {

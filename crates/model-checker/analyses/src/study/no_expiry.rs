@@ -1,4 +1,8 @@
 //! Study guide 5.1: lease expiry trades a stuck lock for stale writes.
+//!
+//! The section runs the guide's example, in which client A pauses while it holds the lock and client B asks for the lock. It tries
+//! the four combinations of whether leases expire and whether A resumes. It then searches all schedules with and without expiry. A
+//! *claim* is a statement of the guide, together with whether the searches confirm it.
 
 use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;
@@ -36,6 +40,7 @@ pub(super) fn render(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
         "value",
         "stale overwrite",
     ];
+    // The lock is stuck if leases never expire and A never resumes.
     let stuck = run(false, false)?;
     let denied = stuck.denials(B);
     let commentary = format!(
@@ -58,6 +63,7 @@ pub(super) fn render(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
         paragraph(&commentary),
         verdicts
     );
+    // The three flags follow the order of `asked`: stale overwrite, lost update and stuck lock.
     let violated = |search| asked.map(|it| violates(search, it));
     Ok(Body::new(text)
         .claim(

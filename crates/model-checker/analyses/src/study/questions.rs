@@ -1,4 +1,8 @@
 //! Study guide 9: computes the answers to its seven review questions.
+//!
+//! `render` calls one function for each question. Most answers vary the guide's example, an `Experiment` in which client A pauses
+//! until its lease has expired and then overwrites the write of client B. A `Query` instead searches all schedules of a built-in
+//! model.
 
 use fencepost_loader::Fencing;
 use fencepost_output::terminal::wrapped;
@@ -57,6 +61,7 @@ fn holder() -> Result<String, StudyError> {
     ))
 }
 
+/// Counts A's requests to the lock service after it got the lock, up to this tick.
 fn asks_after(execution: &Execution, tick: u64) -> usize {
     let steps = execution.trace.steps.iter();
     let program = &execution.model.program;

@@ -1,4 +1,8 @@
 //! Study guide 7.2: rechecking the lock before a write fails if a pause follows the check.
+//!
+//! The section varies the guide's example, in which client A pauses until its lease has expired and then overwrites the write of
+//! client B. Here A first asks the lock servers whether it still holds the lock. A *claim* is a statement of the guide, together
+//! with whether the searches confirm it.
 
 use fencepost_language::program::ServiceId;
 use fencepost_schedule::Execution;
@@ -30,6 +34,7 @@ pub(super) fn run(check: u64) -> Result<Execution, StudyError> {
         .run()
 }
 
+/// Whether a quorum of the servers told A that it still holds the lock. Returns `None` if A never asked.
 pub(super) fn answer(execution: &Execution) -> Option<bool> {
     let program = &execution.model.program;
     let checks = |service: ServiceId, operation: u8| {

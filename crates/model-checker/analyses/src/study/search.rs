@@ -18,6 +18,7 @@ use fencepost_trace::explanation;
 use super::StudyError;
 use super::table::table;
 
+/// What to search: a variant (a named set of settings) of a built-in model, with further settings.
 #[derive(Clone, Debug)]
 pub(super) struct Query {
     model: &'static str,
@@ -84,7 +85,7 @@ impl<'a> SearchOptions<'a> {
         self.found.get()
     }
 
-    /// Every property is proved or violated in the result.
+    /// Runs one search. In a successful result, every asked property is either proved or violated.
     pub(super) fn search(&self, query: &Query, asked: &[Property]) -> Result<Search, StudyError> {
         let mut limits = self.limits.clone();
         limits.spent.states = self.found.get();

@@ -2,6 +2,10 @@
 //!
 //! The state limit is applied in cell order, so only time and memory limits or Ctrl-C make results
 //! depend on threads.
+//!
+//! A *sweep* checks a model for every combination of the values of one or two settings, and each combination is a *cell*. A *row* is
+//! the result for one property in a cell. A *note* is a finding that does not fail a check. A proof is *vacuous* if the situation
+//! that its property is about never arises.
 
 use std::num::NonZeroUsize;
 use std::sync::OnceLock;
@@ -118,6 +122,7 @@ struct Pool<'a> {
     options: &'a SweepOptions<'a>,
     limits: Limits,
     stopped: OnceLock<Limit>,
+    /// The index of the next cell that a thread will take.
     next: AtomicUsize,
     meter: Meter,
     /// States counted by finished searches.
@@ -146,6 +151,7 @@ impl Pool<'_> {
         }
     }
 
+    /// Returns the limit that ends the sweep, if a limit has been reached.
     fn over(&self) -> Option<Limit> {
         let found = self.found.load(Ordering::Relaxed);
         let is_stopped = self.options.stop.load(Ordering::Relaxed);
@@ -167,7 +173,8 @@ impl Pool<'_> {
         if let Some(error) = check.model_error() {
             return Err(in_cell(CellError::Model(Box::new(error.clone()))));
         }
-        // A check that stands in for the cell's own has other faults, so its proofs say nothing about the cell.
+        // A further check with other faults can be shown in place of the cell's own check. Its proofs say nothing about the cell, so
+        // only its results that do not pass are added.
         let asked = check.as_asked();
         let objections =
             (check.properties()).filter(|row| row.status.conclusion() != Conclusion::Holds);
@@ -201,7 +208,7 @@ impl Pool<'_> {
 
 fn cell_row(row: &PropertyResult) -> CellRow {
     let is_note = row.status == Status::Note && !row.plan.asked_by_name;
-    // Such a property is swept for the sake of other cells, and a `check` of this one would leave it out.
+    // An inapplicable property is swept only for the sake of other cells. A `check` of this cell would leave it out.
     let is_inapplicable = row.plan.model.why_inapplicable(row.id).is_some();
     CellRow {
         id: row.id,

@@ -1,4 +1,8 @@
 //! JSON output of a sweep, specified in `docs/sweep.schema.json`. Field names are part of the format.
+//!
+//! A *sweep* checks a model over a grid of *cells*, whose *axes* are the settings that vary. A *series* has one property's verdicts
+//! in all cells. A *boundary* describes the cells in which a property is violated. A *comparison* lists the cells in which the
+//! user's formula predicts the wrong result.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,8 @@
 //! Prose summaries of a sweep's boundaries and formula comparison, for text reports and image captions.
+//!
+//! A *sweep* checks a model over a grid of *cells*, whose *axes* are the settings that vary. A *series* has one property's verdicts
+//! in all cells, and a *region* is the set of cells in which the property fails. A *formula* is a condition on the axes, which is
+//! either fitted to a region or given by the user as a prediction.
 
 use fencepost_document::wording::{counted, grouped};
 use fencepost_loader::Fencing;
@@ -70,6 +74,7 @@ fn lost_without_stale(grid: &Grid) -> Option<String> {
     }
 }
 
+/// Reports the violations of the properties that have no sentence of their own.
 fn others(grid: &Grid) -> Option<String> {
     let others = || grid.series.iter().filter(|it| !grid.is_summarised(it));
     let all_cells = || 0..grid.cells().len();
@@ -82,7 +87,7 @@ fn others(grid: &Grid) -> Option<String> {
     (count > 0).then(|| format!("{} something else is violated: {names}.", in_cells(count)))
 }
 
-/// Where the grid needs more than its verdicts to agree with `check`.
+/// Returns the remarks without which the grid's verdicts would seem to disagree with `check`.
 fn qualifications(grid: &Grid) -> Vec<String> {
     let mut all = Vec::new();
     for id in &grid.tolerated {
@@ -153,6 +158,7 @@ fn wrong_cells(grid: &Grid, comparison: &Comparison, predicted: bool) -> Vec<Str
         .differences
         .iter()
         .filter(|d| d.predicted == predicted);
+    // Each entry is a value of the vertical axis, if there is such an axis, and the wrong values along the horizontal axis.
     let mut rows: Vec<(Option<u16>, Vec<u16>)> = Vec::new();
     for difference in wrong {
         let (across, up) = (difference.values[0], difference.values.get(1).copied());

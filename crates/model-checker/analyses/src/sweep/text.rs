@@ -1,4 +1,7 @@
 //! Draws a sweep as text, one character per cell. Kinds are distinguishable without colour.
+//!
+//! A *sweep* checks a model over a grid of settings, and the *kind* of a cell is its outcome. The horizontal axis is called
+//! `across`, and the optional vertical axis `up`. A `wide` drawing has a space between its cells.
 
 use std::fmt::Write as _;
 use std::ops::Range;
@@ -109,6 +112,7 @@ impl Drawing<'_> {
         }
     }
 
+    /// Draws the horizontal axis below a block, with as many values as fit.
     fn below(&self, columns: Range<usize>, wide: bool) -> String {
         let cell = if wide { 2 } else { 1 };
         let values = &self.grid.across().values()[columns];

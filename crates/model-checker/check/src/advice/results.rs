@@ -1,4 +1,9 @@
-//! [`Advice`]: the results of the searches that follow the decision.
+//! [`Advice`] holds the results of the searches that run after the exit code is decided, such as the search for a fix.
+//!
+//! A *harm* is a violation that damages data or repeats an effect. A *note* is a finding that does not fail a check. A check with
+//! `--storage` has a *table* with one row for each single fault. Its first column has the results as configured, and its second
+//! column has the results with a better *rule*, which is the way in which the storage rejects writes (`--fencing`). A *hypothetical*
+//! variant describes a repair or a defect that no release of the real system has.
 
 use std::sync::Arc;
 
@@ -30,7 +35,7 @@ pub struct Advice {
 pub struct StorageAdvice {
     /// The table of a check whose verdicts have failed.
     pub table: Option<StorageTable>,
-    /// The rule of the second column, if the first column has a harm or a gap.
+    /// The rule of the second column. It is present only if a cell of the first column does not pass.
     pub rule: Option<&'static str>,
     /// The second column, with one cell for each row. It is empty without a rule.
     pub with_rule: Vec<Cell>,
@@ -48,7 +53,7 @@ pub struct StorageAdvice {
 #[derive(Debug)]
 pub struct Restored {
     pub option: Override,
-    /// The violated properties that hold with it.
+    /// The violated properties that hold once this value is restored.
     pub ends: Vec<PropertyId>,
 }
 
@@ -69,7 +74,7 @@ pub struct FixAdvice {
 pub struct CheckedFix {
     pub candidate: Candidate,
     pub effect: Effect,
-    /// In a configuration without pauses, whether the harms that it ends stay impossible with one.
+    /// For a configuration without pauses, whether the harms that the fix prevents stay impossible if a client can pause.
     pub with_pause: Option<Assessment>,
 }
 
@@ -78,7 +83,7 @@ impl CheckedFix {
         self.with_pause == Some(Assessment::Violated)
     }
 
-    /// The lower, the better.
+    /// Returns a sort key, where lower is better. Surviving a pause matters most, and then leaving no failing violation.
     pub(crate) fn rank(&self) -> (bool, bool) {
         (self.is_broken_by_pause(), !self.effect.failing.is_empty())
     }
@@ -91,7 +96,7 @@ pub struct Candidate {
     pub plan: Arc<CheckPlan>,
     /// The options that make the changes. Empty if only the plan's variant can make them, as with a change of code.
     pub options: Vec<Override>,
-    /// The most promising first.
+    /// The changed settings, with the most promising change first.
     pub changes: Vec<Change>,
     /// Whether a change comes from hypothetical variants alone.
     pub is_hypothetical: bool,
@@ -112,11 +117,11 @@ impl Candidate {
 /// What a fix changes.
 #[derive(Clone, Debug)]
 pub struct Effect {
-    /// The violated properties that it proves. If one is a harm, also the other harms that are proved.
+    /// The violated properties that are proved with the fix. If one of them is a harm, the other proved harms are listed too.
     pub proved: Vec<PropertyId>,
     /// The bounds of the proofs.
     pub bounds: Vec<String>,
-    /// All that gets worse, with its new assessment.
+    /// Each property whose result gets worse with the fix, and its new assessment.
     pub worse: Vec<(PropertyId, Assessment)>,
     /// The violations that remain, except notes.
     pub remaining: Vec<PropertyId>,
@@ -128,7 +133,7 @@ pub struct Effect {
     pub failing: Vec<PropertyId>,
     /// Whether a row of the storage's table keeps that command from passing.
     pub has_unsafe_row: bool,
-    /// Present if it ends the harm whatever the lock does.
+    /// Present if the fix prevents the harm whatever the lock does.
     pub without_lock: Option<WithoutLock>,
 }
 

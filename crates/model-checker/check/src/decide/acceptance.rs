@@ -1,6 +1,11 @@
-//! What an accepted or harmless violation covers beyond the harmless cases of a conditional write.
+//! Checks whether a violation that is accepted, or that seems harmless, hides a more serious case of the same property.
 //!
-//! A check has only the cheapest counterexample, which may be such a case. A further search then looks for the others.
+//! A conditional write, as in optimistic locking, has harmless violations. But a check has only the shortest counterexample with the
+//! fewest faults, which may be such a harmless case. Further searches therefore look for two other cases.
+//!
+//! A *lone refusal* is a `false-rejection` (the holder's write is rejected) that needs no other client and no fault. A *blind write*
+//! does not depend on an earlier read, so a stale blind write can replace newer data without counting as a lost update. A *row* is
+//! the result for one property.
 
 use std::sync::Arc;
 
@@ -35,7 +40,7 @@ pub struct BlindWrite {
     pub values: Vec<DataId>,
     /// Whether some call writes it without any condition.
     pub is_unconditional: bool,
-    /// Whether a search has found the stale write. Otherwise none could rule it out.
+    /// Whether a search has found the stale write. If this is false, no search could rule the stale write out.
     pub is_certain: bool,
 }
 
@@ -58,7 +63,7 @@ fn accepted_violation(check: &Searched, property: Property) -> Option<&PropertyR
     (matches!(row.verdict, Verdict::Violated(_)) && row.is_accepted()).then_some(row)
 }
 
-/// The property of `row` in a changed plan. `None` after a model error.
+/// Searches for the property of `row` in a changed plan. Returns `None` after a model error.
 fn search_again(
     check: &Searched,
     row: &PropertyResult,
@@ -86,7 +91,7 @@ fn lone_refusal(
     if is_lone_refusal(row) {
         return Ok(Some(row.clone()));
     }
-    // No counterexample has fewer faults than the cheapest.
+    // The reported counterexample has the fewest faults. If it needs a fault, so does every other counterexample.
     let needs_fault = row.trace().is_some_and(|trace| trace.faults().total() > 0);
     let Some(file) = check.plan.file.as_deref().filter(|_| !needs_fault) else {
         return Ok(None);
@@ -148,7 +153,7 @@ fn blind_writes(check: &Searched, session: &mut Session) -> Result<Vec<BlindWrit
     Ok(hit)
 }
 
-/// `stale-overwrite` ignores the values that no lock guards.
+/// Returns the plan with only these values guarded by a lock. `stale-overwrite` ignores the values that no lock guards.
 fn guarding_only(plan: &CheckPlan, values: &[DataId]) -> CheckPlan {
     let mut plan = plan.clone();
     for (data, field) in Arc::make_mut(&mut plan.model.program)

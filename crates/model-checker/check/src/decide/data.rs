@@ -1,4 +1,8 @@
 //! [`DataClaim`]: what a check knows about the protected data. The reports only put it in words.
+//!
+//! A *harm* is a violation that damages data or repeats an effect, such as a lost update. It is *tolerated* if it does not fail the
+//! check. A *blind* write does not depend on an earlier read. A check with `--storage` also has a *table*, in which each
+//! `StorageRow` is the result under one kind of fault. A `PropertyResult`, also called `row` here, is the result for one property.
 
 use fencepost_loader::{HARMS, Model};
 use fencepost_search::Verdict;
@@ -39,7 +43,7 @@ impl DataClaim {
 pub enum StorageClaim<'a> {
     /// The verdicts have this harm.
     Harmed(PropertyId),
-    /// This row has a harm. It fails the check, or the verdicts prove nothing to set against it.
+    /// This row of the table has a harm. Either the row fails the check, or the verdicts do not rule out the harms.
     HarmedIn(&'a StorageRow),
     Undecided,
     /// The verdicts rule out these harms.
@@ -81,7 +85,7 @@ impl Decided {
         }
     }
 
-    /// `rows` are those of the table that the report shows.
+    /// Returns what may be claimed about a storage. `rows` are the rows of the table that the report shows.
     pub(crate) fn storage_claim<'a>(&self, rows: &'a [StorageRow]) -> StorageClaim<'a> {
         let model = &self.plan.model;
         let verdict = |harm| self.properties.get(&PropertyId::from(harm));
@@ -103,6 +107,7 @@ impl Decided {
         let open = rows
             .iter()
             .filter(|row| matches!(row.as_it_is, Cell::Undecided | Cell::Error));
+        // `false` sorts first, so a row that fails the check is preferred.
         match harmful.min_by_key(|row| row.conclusion != Conclusion::Fails) {
             Some(row) if !is_proved || row.conclusion == Conclusion::Fails => {
                 StorageClaim::HarmedIn(row)

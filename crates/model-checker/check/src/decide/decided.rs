@@ -1,4 +1,8 @@
 //! [`Decided`]: the verdicts of one configuration, the further checks on which its exit code depends, and that exit code.
+//!
+//! A `Conclusion` is ordered from good to bad, so `max` picks the worse result. A check with `--storage` has a *table* with one row
+//! for each single fault. The check of *progress* asks whether the clients' work can finish. Warnings are *denied* by
+//! `--deny-warnings`, and then fail the check. `Acceptance` has the serious cases that were found behind accepted violations.
 
 use std::ops::Deref;
 
@@ -141,7 +145,7 @@ impl Decided {
         }
     }
 
-    /// The result of the table of single faults. A check without a deciding table has nothing against it there.
+    /// The result of the table of single faults. It is `Holds` if the check has no deciding table.
     pub fn conclusion_of_table(&self) -> Conclusion {
         self.deciding_table()
             .map_or(Conclusion::Holds, StorageTable::conclusion)

@@ -1,6 +1,11 @@
 //! Step 4, [`Session::decide`]: runs the checks after the verdicts that can keep a check from passing.
 //!
 //! Only its result has an exit code, so `check`, `margin`, `sweep`, a fix and a tried fault cannot leave these checks out.
+//!
+//! There are three further checks. The first asks whether the clients' work can finish without any fault (*progress*). If that is
+//! not proved, its verdicts are shown instead of the user's, and are called the *stand-in*. The second looks for serious cases
+//! behind accepted violations (`acceptance`). The third fills the *table* of a check with `--storage`, which has one row for each
+//! single fault. A plan's `Extent` says how much of that table the caller needs.
 
 pub(crate) mod acceptance;
 pub(crate) mod data;

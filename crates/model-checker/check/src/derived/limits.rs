@@ -1,4 +1,11 @@
 //! How many states each kind of derived check may search. The limits are counts, so the results are repeatable.
+//!
+//! A *derived check* checks a changed model, for example to test a fix, to try a fault, or to fill a *cell* of a storage's table of
+//! faults. A model either counts time in *ticks*, or is *timed* with real durations. A timed search stores *zones* (sets of clock
+//! values), which cost more than states, so its limits are lower. In *lockstep*, each thread takes one step per tick. *Progress*
+//! means that the clients' work finishes.
+//!
+//! The numbers trade waiting time against how often a derived check is decided. A check that reaches its limit proves nothing.
 
 use fencepost_search::STATES_PER_ZONE;
 
@@ -20,16 +27,17 @@ pub(crate) struct StateLimit {
     pub for_progress: Option<usize>,
 }
 
+/// Returns `in_ticks` for a model in ticks, and `timed` for a timed model.
 fn by_engine<T>(plan: &CheckPlan, in_ticks: T, timed: T) -> T {
     (plan.model.program.timing.as_ref()).map_or(in_ticks, |_| timed)
 }
 
-/// The states that take as long as one state or zone of the plan.
+/// Returns the cost of one state or zone of the plan, measured in ordinary states.
 pub(super) fn weight(plan: &CheckPlan) -> usize {
     by_engine(plan, 1, STATES_PER_ZONE)
 }
 
-/// One of the attempts at a cell in the table of a storage.
+/// The limit for one of `attempts` searches that fill a cell in the table of a storage.
 pub(crate) fn of_cell(plan: &CheckPlan, attempts: usize) -> StateLimit {
     StateLimit {
         states: by_engine(plan, 800_000, 40_000) / attempts,
@@ -37,18 +45,18 @@ pub(crate) fn of_cell(plan: &CheckPlan, attempts: usize) -> StateLimit {
     }
 }
 
-/// The first round of the tried faults.
+/// The limit for each fault in the first round of `--try-faults`. It grows with the size of the original check.
 pub(crate) fn of_fault(base: &Searched) -> usize {
     let (least, most) = by_engine(&base.plan, (30_000, 1_000_000), (5_000, 50_000));
     (base.statistics().states.saturating_mul(12)).clamp(least, most)
 }
 
-/// The second round, which the faults with undecided safety share. Each gets a quarter at most.
+/// The limit for each fault in the second round, which the faults with undecided safety share. Each fault gets at most a quarter.
 pub(crate) fn of_undecided_fault(base: &Searched, undecided: usize) -> usize {
     by_engine(&base.plan, 28_000_000, 200_000) / undecided.max(4)
 }
 
-/// All searches for the fixes of a model's variants. No single configuration gets less.
+/// The limit that all searches for the fixes of a model's variants share. The fix of a single configuration never gets less.
 pub(crate) const OF_VARIANT_FIXES: StateLimit = StateLimit {
     states: 100_000,
     is_total: true,

@@ -1,7 +1,10 @@
-//! [`DerivedCheck`]: does a property hold if the model is changed in this way?
+//! A [`DerivedCheck`] asks whether a property holds in a changed version of the user's model.
 //!
-//! The tables of faults, the search for a fix and the tried faults list what to try, and word the answers.
-//! [`Session::check_derived`] limits the search, counts its work and remembers its result.
+//! The tables of faults, the search for a fix and `--try-faults` only list the changes to try, and word the results.
+//! [`Session::check_derived`] limits the search, counts its work on a *meter*, and remembers its result.
+//!
+//! An *omission* is something that a model must still state before it can pass. *Progress* properties say that the clients' work
+//! finishes. A model *in ticks* has no real durations.
 
 pub(crate) mod limits;
 mod side_by_side;
@@ -31,11 +34,11 @@ pub(crate) const FAILED_SEARCH: &str = "the search had an internal error";
 pub(crate) struct DerivedCheck<'a> {
     /// The changed model and its properties, with the meter of the check that it serves.
     pub plan: CheckPlan,
-    /// A violation of one of these ends the check.
+    /// The properties whose violation ends the check early.
     pub decisive: Vec<PropertyId>,
     /// The label of the work.
     pub purpose: Purpose,
-    /// A total is reduced by what the check spends.
+    /// The limit of the check. If it is a shared total, the states that the check spends are subtracted from it.
     pub limit: &'a mut StateLimit,
 }
 
@@ -113,6 +116,7 @@ impl Session {
         }
         let (weight, mut spent) = (limits::weight(&plan), 0);
         let for_progress = limit.for_progress.take();
+        // `users` holds the limits that the user has set.
         let check = self.budget.run_one(plan, |query, users| {
             let states = match users.states.zip(limit.shares) {
                 Some((most, shares)) => most.saturating_sub(users.spent.states) / shares,

@@ -1,6 +1,10 @@
 //! Edits the `expect` tables in the text of a model file, and leaves every other byte as it is.
 //!
 //! A library that prints the whole document again would reject the no-break spaces that the loader accepts.
+//!
+//! A *variant* is a named set of settings in a model file. Its `expect` table maps each property (the `key`) to the verdict that the
+//! variant should have (the `word`). The table can be written under a header, with dotted keys, or inline in braces. The tests show
+//! each style.
 
 use std::ops::Range;
 
@@ -54,6 +58,7 @@ impl Document {
         if has_comma {
             end = self.after_spaces(end + 1);
         }
+        // Remove the whole line if the entry is alone on it. For the last entry of an inline table, remove the comma before it.
         let span = if text[..before].ends_with('\n') && end == self.line_end(end) {
             before - 1..end
         } else if text[..before].ends_with(',') && !has_comma {
@@ -109,6 +114,7 @@ impl Document {
             .next()
             .unwrap_or_default()
             .trim();
+        // If the last entry of an inline table shares its line with other code, continue on that line.
         if is_inline && (prefix.contains(['{', ',']) || !["", ","].contains(&rest)) {
             let prefix = if self.is_inline(table) {
                 ", "

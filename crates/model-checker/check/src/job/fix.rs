@@ -3,6 +3,10 @@
 //!
 //! Every candidate is judged under all faults, even if the user has asked for fewer. Otherwise an edit could trade a violation
 //! for another violation that only a crash shows.
+//!
+//! A *job* is the user's description of some work as one *line* of steps, and a *design* is a set of jobs with their faults and
+//! workers. A *candidate* (`Revision`) is the jobs with some *edits*, such as adding an idempotency key. A `Harm` is a property of
+//! jobs, and `Harms` is a set of them.
 
 use std::collections::{HashSet, VecDeque};
 
@@ -13,6 +17,7 @@ use super::plan::JobPlan;
 use super::result::{JobAdvice, JobCheck};
 use super::searcher::{FOR_PART, Goal, Searcher};
 
+/// The most edits in one candidate.
 const MAX_EDITS: usize = 8;
 
 /// The most candidates from one starting point.
@@ -39,6 +44,7 @@ pub(super) fn search(check: &JobCheck, searcher: &mut Searcher) -> JobAdvice {
     let (plan, own) = (&check.plan, &check.plan.jobs.design);
     let design = own.with_faults(&Fault::possible(&own.jobs));
     // A violation that may stay must already be possible, so that no edit adds a violation.
+    // Returns the violations to forbid: all except the `excused` violations that the user's design already has.
     let all_but = |excused: Harms, searcher: &mut Searcher| {
         let is_denied =
             |harm| plan.denies_warnings && check.accepted_without_fault().contains(harm);
@@ -85,7 +91,7 @@ pub(super) fn search(check: &JobCheck, searcher: &mut Searcher) -> JobAdvice {
 }
 
 impl Searcher {
-    /// `None` if a limit has stopped the search.
+    /// Whether the design can violate this property. Returns `None` if a limit has stopped the search.
     fn has(&mut self, design: &Design, harm: Harm) -> Option<bool> {
         let violated = self.some_violations(design, Goal::any_of(harm.into(), 0))?;
         Some(!violated.is_empty())
@@ -123,8 +129,11 @@ impl Search<'_> {
         }
     }
 
+    /// Runs a best-first search from `start`, and returns the first candidate that passes.
     fn passing(&mut self, start: Revision) -> Option<Revision> {
         let mut seen = HashSet::from([start.jobs.clone()]);
+        // `next` has the candidates to try. `open` has the failed candidates, each after its violations. The failed candidate with
+        // the lowest sum of violations and edits is extended first.
         let (mut next, mut open) = (VecDeque::from([start]), Vec::<(Harms, Revision)>::new());
         for _ in 0..MAX_CANDIDATES {
             while next.is_empty() {

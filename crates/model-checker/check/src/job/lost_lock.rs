@@ -1,4 +1,8 @@
-//! [`LostLock`]: which faults let a second holder in while the first still works.
+//! [`LostLock`] says which faults let a second client get a lock while the first client is still working.
+//!
+//! The check of jobs treats the loss of a lock as a fault. If the user also *names* a real lock, such as `redis-single`, this file
+//! checks that lock's own model with an SQL storage that rejects no writes. Damage to the data then shows that the lock was lost.
+//! The result is a table with one *row* for each single fault.
 
 use std::sync::Arc;
 
@@ -58,7 +62,7 @@ fn lock_row(session: &mut Session, lock: &CheckPlan, fault: SingleFault) -> Stor
     cells.row(&[], &[Property::DuplicateEffect.into()], None)
 }
 
-/// The other rows concern the storage, or a holder that no longer runs.
+/// The faults that can lose a lock. The other single faults concern the storage, or a holder that no longer runs.
 const FAULTS: [SingleFault; 3] = [
     SingleFault::Pause,
     SingleFault::CutOff,
@@ -88,6 +92,7 @@ pub(super) fn without_fault(plan: &Arc<CheckPlan>, session: &mut Session) -> Los
     lost.without_fault = check
         .ok()
         .and_then(|check| check.properties.get(&harm).cloned());
+    // `lock_and_repair` returns the lock's result and the options that repair it. Only the options are needed.
     lost.repair = Cells::without_fault(session, plan)
         .lock_and_repair(std::iter::empty())
         .1;

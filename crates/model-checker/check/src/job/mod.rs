@@ -3,6 +3,10 @@
 //! 1. `plan`: a [`JobPlan`] for each configuration of a file, which the crate's module `plan` makes.
 //! 2. `assess`: the verdicts and the table of faults, from the searches of `searcher`. They make a [`JobCheck`].
 //! 3. `fix`, `questions` and `lost_lock`: the advice, which changes no exit code.
+//!
+//! A *job* is the user's description of some work as one line of steps, such as `lock; read row; write row; unlock`. A *named lock*
+//! is a real lock's model that the user gives beside the jobs. *Expectations* are the verdicts that a variant in a file says it has.
+//! An *omission* is an error in the jobs that does not stop the search, but prevents a pass.
 
 mod assess;
 mod fix;

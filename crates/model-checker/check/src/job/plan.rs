@@ -1,4 +1,8 @@
 //! [`JobPlan`]: one configuration of a file of jobs, and the condition for passing.
+//!
+//! A *job* is the user's description of some work as one line of steps. A `Harm` is a property of jobs, and `Harms` is a set of
+//! them, for which `-` is the set difference. A *variant* is a named set of settings in the file, with the verdicts that it
+//! *expects*.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,7 +25,7 @@ pub struct JobPlan {
     pub jobs: JobSet,
     /// The properties to check. If there is none, the check is reported as empty.
     pub properties: Harms,
-    /// Whether `--property` has selected them.
+    /// Whether `--property` has selected the properties.
     pub asked_by_name: bool,
     /// The properties of `--accept`.
     pub accepted: Harms,

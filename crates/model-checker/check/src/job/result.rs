@@ -1,4 +1,8 @@
 //! [`JobCheck`]: the result of one configuration of jobs, and whether it passes.
+//!
+//! A *job* is the user's description of some work as one line of steps. A `Harm` is a property of jobs, and `Harms` is a set of
+//! them. The *assessment* has the verdicts, and a table with a row for each fault, whose first row has no fault. An *omission* is an
+//! error in the jobs that prevents a pass. A `Conclusion` is ordered from good to bad, so `max` picks the worse result.
 
 use std::sync::Arc;
 
@@ -50,10 +54,11 @@ pub struct JobAdvice {
     pub questions: Vec<JobQuestion>,
 }
 
-/// A restatement that ends some violation.
+/// A more precise way to write the user's job that removes some violation. The report asks whether it describes the real code.
 #[derive(Clone, Debug)]
 pub struct JobQuestion {
     pub restatement: Restatement,
+    /// The violations that the restatement removes.
     pub ends: Harms,
     /// Whether no violation is left that would fail the check.
     pub passes: bool,

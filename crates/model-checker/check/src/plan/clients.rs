@@ -1,4 +1,8 @@
 //! [`ClientFamily`]: one configuration with each number of clients, and the numbers that a verdict is about.
+//!
+//! These types serve `--clients any`, which tries to prove a property for every number of clients. A *member* of the family is the
+//! model with one particular number. `copies` is the key that says how many instances of a client a model has, and its value can be
+//! computed from a parameter.
 
 use std::sync::Arc;
 
@@ -67,8 +71,8 @@ impl ClientFamily {
         })
     }
 
-    /// If the parameter behind `copies` has another use: the family in which it follows the number of clients, and why
-    /// the abstraction does not cover that.
+    /// Handles a model that also uses the parameter behind `copies` for something else. Returns the family in which that parameter
+    /// follows the number of clients, and the reason why the abstraction cannot prove it.
     pub(crate) fn with_reused_count(
         &self,
         model: &Model,
@@ -99,7 +103,7 @@ impl ClientFamily {
         let Some(name) = &self.parameter else {
             return build(CLIENT_COUNT, count);
         };
-        // The two can differ, as in `copies = "standbys + 1"`.
+        // The parameter can differ from the number of clients, as in `copies = "standbys + 1"`, so several values are tried.
         let (model, mut overrides) = (0..=2 * count)
             .flat_map(|it| build(name, it))
             .find(|(model, _)| model.program.clients.len() == count)

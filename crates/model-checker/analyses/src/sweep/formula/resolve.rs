@@ -1,4 +1,7 @@
 //! Name resolution and type checking of sweep formulas.
+//!
+//! A *sweep* checks a model over a grid, and each *axis* of the grid is a setting that varies. A *formula*, such as `pause > ttl`,
+//! is the user's prediction of the cells that have a violation. Every name in a formula must refer to an axis.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -74,6 +77,7 @@ impl Resolver<'_> {
         }
     }
 
+    /// Returns the position of the axis that has this name as its key or short name, or else as the last part of its dotted key.
     fn axis(&self, name: &str, expr: &Expr) -> Result<usize, SpecError> {
         let is_whole_name = |axis: &Axis| axis.key() == name || axis.short() == name;
         if let Some(position) = self.axes.iter().position(is_whole_name) {

@@ -1,4 +1,7 @@
 //! Draws a sweep's cells, boundaries, axes, legend and caption on any `plotters` backend.
+//!
+//! A *sweep* checks a model over a grid of settings. The *kind* of a cell is its outcome, which the picture shows with a colour and
+//! a marker. A *boundary* is the line between cells of different kinds. All sizes are in pixels.
 
 use plotters::backend::DrawingBackend;
 use plotters::element::{PathElement, Rectangle};
@@ -132,6 +135,7 @@ impl<B: DrawingBackend> Picture<'_, B> {
             |column: usize| i32::midpoint(self.layout.x(column), self.layout.x(column + 1));
         let picked = ticks::pick(axis.values(), |(one, left), (other, right)| {
             let letters = left.to_string().len() + right.to_string().len();
+            // Half of each label must fit, at about 0.6 of the font size per digit, with a gap of twice the font size.
             let needed = i32::try_from(letters).unwrap_or(0) * BODY * 3 / 10 + 2 * BODY;
             middle(other) - middle(one) >= needed
         });

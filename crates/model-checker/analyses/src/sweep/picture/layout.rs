@@ -1,4 +1,7 @@
 //! Geometry of a sweep image, in pixels from the upper left corner.
+//!
+//! The image shows a grid with one cell for each combination of the swept settings. From top to bottom, it has a title, a subtitle,
+//! the plot, a legend and a caption. `BODY` and `TITLE` are font sizes.
 
 use fencepost_document::harmless;
 
@@ -9,9 +12,9 @@ pub(super) type Point = (i32, i32);
 
 const WIDTH: i32 = 800;
 pub(super) const MARGIN: i32 = 20;
-/// Space for the axis's tick labels and name.
+/// The space left of the plot, for the vertical axis's labels and name.
 const LEFT: i32 = 92;
-/// Space for the axis's tick labels and name.
+/// The space below the plot, for the horizontal axis's labels and name.
 const BELOW: i32 = 62;
 /// Line height as a multiple of the font size.
 const LEADING: f64 = 1.45;
@@ -26,7 +29,9 @@ pub(super) struct Layout {
     pub caption: Vec<String>,
     columns: i32,
     rows: i32,
+    /// The y coordinate of the plot's top edge.
     top: i32,
+    /// The width and the height of the plot.
     plot: (i32, i32),
 }
 
@@ -117,6 +122,7 @@ fn fixed(grid: &Grid) -> Option<String> {
     (!numbers.is_empty()).then(|| format!("The same in every cell: {}", numbers.join(", ")))
 }
 
+/// Returns the top edge of the subtitle, below a title with this many lines.
 pub(super) fn fixed_top(title: usize) -> i32 {
     MARGIN + text_height(title, TITLE)
 }
@@ -131,6 +137,7 @@ pub(super) fn axis_name(axis: &Axis) -> String {
     format!("{} ({})", axis.label(), axis.short())
 }
 
+/// Returns `length * parts / all`, without overflowing.
 fn share(length: i32, parts: usize, all: i32) -> i32 {
     let parts = i64::try_from(parts).unwrap_or(i64::MAX);
     let pixels = i64::from(length).saturating_mul(parts) / i64::from(all);
@@ -149,6 +156,7 @@ pub(super) fn text_height(lines: usize, size: i32) -> i32 {
 
 /// Wraps text to the image width, slightly overestimating glyph widths.
 fn lines(text: &str, size: i32) -> Vec<String> {
+    // A character is assumed to be 58% as wide as the font size.
     let letters = (WIDTH - 2 * MARGIN) * 100 / (size * 58);
     let options = textwrap::Options::new(usize::try_from(letters).unwrap_or(40))
         .word_splitter(textwrap::WordSplitter::NoHyphenation);

@@ -1,4 +1,7 @@
-//! [`Actor`]: who or what takes a step, by names that two configurations of a model share.
+//! An [`Actor`] identifies who or what takes a step, such as a client's thread, a message or a timer.
+//!
+//! A report replays a counterexample in a second configuration of the model, usually the fix. The numeric ids of the two
+//! configurations can differ, so steps are matched by the names that this file builds. The names are only compared for equality.
 
 use fencepost_language::program::{Program, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::timed::Site;
@@ -9,6 +12,7 @@ use fencepost_semantics::interpreter::{DeliveryStage, Event, Instance, State, Ti
 pub(super) struct Actor {
     /// The client whose code runs, or whose message travels.
     pub client: Option<String>,
+    /// Whether the event is a step of a client's thread.
     pub is_thread: bool,
     name: String,
 }

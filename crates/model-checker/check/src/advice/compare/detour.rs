@@ -1,4 +1,9 @@
-//! Looks for further steps of a client that lead to the facts of one step of the schedule, as a check before a write does.
+//! Searches for a *detour*: extra steps that a client needs in another configuration before it can repeat a step of a
+//! counterexample. For example, a fix may add a check before a write.
+//!
+//! The *schedule* is the original counterexample, the *run* is its replay in the other configuration, and the *wanted* step is the
+//! step at position `at` of the schedule. A *fact* is one outcome of a step, such as "A's write is accepted". The *surplus* holds
+//! the facts that the replay has produced before the schedule asked for them. An *actor* is whoever takes a step.
 
 use fencepost_semantics::interpreter::Event;
 
@@ -8,19 +13,21 @@ use super::rerun::{Move, Rerun};
 use super::schedule::Schedule;
 use super::surplus::Surplus;
 
-/// A detour has at most this many steps, and this many of them are those of the wanted actor.
+/// The most steps in a detour.
 const MAX_STEPS: usize = 60;
+/// The most steps in a detour that the wanted step's actor takes itself.
 const MAX_OWN_STEPS: usize = 4;
 
 pub(super) enum Detour {
+    /// These steps produce the facts of the wanted step.
     Arrives(Vec<Move>),
-    /// The last of these steps keeps the client from arriving.
+    /// The last of these steps prevents the wanted outcome.
     IsRefused(Vec<Move>),
     /// The client waits, or does something else.
     Fails,
 }
 
-/// Leaves the run as it was.
+/// Searches for a detour, and leaves the run as it was.
 pub(super) fn search(run: &mut Rerun, schedule: &Schedule, at: usize, surplus: &Surplus) -> Detour {
     let start = run.len();
     let detour = walk(run, schedule, at, surplus);
@@ -77,11 +84,13 @@ fn is_related(actor: &Actor, wanted: &Move) -> bool {
     *actor == wanted.actor || actor.client.is_some() && actor.client == wanted.actor.client
 }
 
-/// Whether it is no step of another thread than the wanted one.
+/// Returns false only if the two steps belong to different threads.
 fn is_on_the_way(step: &Move, wanted: &Move) -> bool {
     step.actor == wanted.actor || !(step.actor.is_thread && wanted.actor.is_thread)
 }
 
+/// Chooses the next step of a detour. It prefers the wanted actor, then a step that moves a message of the same client along, and
+/// then a step that is due or the passing of time.
 fn next_step(run: &Rerun, schedule: &Schedule, at: usize, taken: &[Move]) -> Option<Move> {
     let wanted = schedule.at(at);
     let own_steps = taken.iter().filter(|it| it.actor == wanted.actor).count();

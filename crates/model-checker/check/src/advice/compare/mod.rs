@@ -4,6 +4,10 @@
 //! `actor` and `facts` describe a step in terms that both configurations share, and `rerun` executes the other one.
 //! `replay` follows the `schedule` there, with a `detour` for further steps and a `surplus` of further facts.
 //! `postponed` follows a step that has moved, and `wording` states the `difference`.
+//!
+//! A *schedule* is the order of a counterexample's steps, and a *trace* is an executed schedule. A *fact* is one outcome of a step.
+//! A *row* is the result for one property. A *product* is a model combined with the *monitors* that detect violations. The
+//! counterexample of a liveness property ends in a *loop*, which repeats forever.
 
 mod actor;
 mod detour;
@@ -76,10 +80,12 @@ impl Comparison {
     fn with(other: Other, id: PropertyId, trace: &Trace) -> Comparison {
         let (model, product) = other.prepared(id, trace.program());
         let mut replayed = replay::replay(trace, &product);
+        // The product monitors only this property, or nothing if the property does not apply to the other configuration.
         let key = product.asked.iter().next();
         let was_violated = violates(trace, CheckId::of(trace.program(), id));
         let is_violated = key.is_some_and(|it| violates(&replayed.trace, it));
         let has_changed = was_violated && key.is_some() && !is_violated;
+        // A minor difference is reported only if the violation has gone and there is no other difference.
         let minor = replayed.minor_difference.filter(|_| has_changed);
         let difference = replayed.difference.or(minor);
         let name = id.name();

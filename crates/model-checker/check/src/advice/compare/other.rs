@@ -1,4 +1,8 @@
 //! [`Other`]: the configuration in which a schedule is replayed, and what its search has found.
+//!
+//! A report replays the steps of a counterexample (its *schedule*) in the variant that `--compare` names, or else with the fix. A
+//! *row* is the result for one property. A *product* is a model combined with the *monitors* that detect violations. A model's
+//! *pace* is either *lockstep*, with one step per thread and tick, or allows faster steps.
 
 use std::sync::Arc;
 
@@ -14,8 +18,10 @@ use crate::{CheckPlan, CheckResult, PropertyResult, Query, Searched};
 
 pub(super) struct Other<'a> {
     pub plan: &'a CheckPlan,
+    /// The command-line options that select this configuration.
     pub options: String,
     pub is_fix: bool,
+    /// A sentence that gives the property's verdict in this configuration.
     pub verdict: String,
 }
 

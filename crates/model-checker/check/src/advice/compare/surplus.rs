@@ -1,6 +1,10 @@
-//! [`Surplus`]: the facts of a replay that its schedule has not asked for yet.
+//! A [`Surplus`] holds the outcomes that a replay has produced, but that the original counterexample has not had yet.
 //!
-//! Such a fact may just come early, or be harmless. It counts as a difference only if it explains a missing one.
+//! The counterexample (the *schedule*) is replayed in another configuration, such as a fix. A *fact* is one outcome of a step, and
+//! the *wanted* step is the step of the schedule that the replay is trying to repeat. A *hold* is a period in which a client
+//! believes that it holds the lock.
+//!
+//! A surplus fact may just come early, or be harmless. It counts as a difference only if it explains why another fact is missing.
 
 use super::difference::{Difference, Kind};
 use super::facts::{self, Fact, Topic};
@@ -8,8 +12,9 @@ use super::rerun::Move;
 
 struct Entry {
     fact: Fact,
-    /// The client whose step had it.
+    /// The client whose step produced the fact.
     by: Option<String>,
+    /// The difference to report if this fact turns out to matter.
     source: Difference,
 }
 
@@ -17,6 +22,7 @@ struct Entry {
 pub(super) struct Surplus(Vec<Entry>);
 
 impl Surplus {
+    /// Records the facts of `step` that are not among the `expected` facts.
     pub(super) fn add(&mut self, step: &Move, expected: &[Fact], source: &Difference) {
         for fact in facts::missing(&step.facts, expected) {
             // A client that acts as holder again has only lost some time.
@@ -41,7 +47,7 @@ impl Surplus {
             .all(|fact| self.0.iter().any(|it| it.fact == *fact))
     }
 
-    /// Removes these facts, and returns those that it lacks.
+    /// Removes these facts from the surplus, and returns the facts that were not in it.
     pub(super) fn settle(&mut self, facts: &[Fact]) -> Vec<Fact> {
         let mut lacking = Vec::new();
         for fact in facts {
@@ -60,7 +66,7 @@ impl Surplus {
         self.0.iter().any(is_early)
     }
 
-    /// The first step with such a fact.
+    /// Returns the first step that produced a fact that `is_meant` selects.
     pub(super) fn first(&self, is_meant: impl Fn(&Fact) -> bool) -> Option<Difference> {
         let entry = self.0.iter().find(|it| is_meant(&it.fact))?;
         Some(entry.source.clone())
@@ -71,8 +77,8 @@ impl Surplus {
         self.first(|it| it.topic == Topic::HoldEnd && it.client == wanted.actor.client)
     }
 
-    /// The earlier step that has led away from the facts that a wanted step lacks. If the step itself has a refusal among
-    /// its `actual` facts, only a lost hold explains it better.
+    /// Returns the earlier step that explains why the facts in `lacking` are missing from a wanted step. If the step itself has an
+    /// unexpected rejection among its `actual` facts, only a lost hold is a better explanation.
     pub(super) fn cause(
         &self,
         wanted: &Move,

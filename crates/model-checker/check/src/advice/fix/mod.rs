@@ -4,6 +4,10 @@
 //! `candidates` and `switches` say what to try, `assessor` checks it,
 //! `effect` compares the verdicts, and `selection` chooses. If nothing helps, `margin` names a duration to vary.
 //! The catalogue's pages run no search, and use `expected` alone.
+//!
+//! A *variant* is a named set of settings in a model file, with the verdicts that it expects. A *harm* is a violation that damages
+//! data or repeats an effect. A *note* is a finding that does not fail a check. *Progress* means that the clients' work still
+//! finishes. A *goal* is the list of violations that a fix should prevent, and a *meter* counts the work of searches.
 
 mod assessor;
 mod candidates;
@@ -63,7 +67,8 @@ pub fn of_variants(variants: &[&Decided], session: &mut Session) -> Vec<FixAdvic
         .collect()
 }
 
-/// `repair` has the options that mend the lock of a storage, if it is broken without any fault.
+/// Searches for the fix of one configuration. In a check with `--storage` whose lock is broken without any fault, `repair` has the
+/// options that fix the lock.
 pub(crate) fn of_configuration(
     check: &Decided,
     repair: &[Override],
@@ -93,7 +98,7 @@ fn violations(check: &Decided, is_meant: impl Fn(&PropertyResult) -> bool) -> Ve
     violated.map(|it| it.id).collect()
 }
 
-/// The violations that fail the check, or else those that it tolerates.
+/// Returns the violations that fail the check. If the check does not fail, returns the violations that it tolerates.
 fn reported(check: &Decided) -> Vec<PropertyId> {
     let status = match check.conclusion() {
         Conclusion::Fails => Status::Violated,
@@ -102,7 +107,8 @@ fn reported(check: &Decided) -> Vec<PropertyId> {
     violations(check, |row| row.status == status)
 }
 
-/// The harms of each variant. If none has any, its other violations, except notes.
+/// Returns the violations to fix in each variant. These are its harms, or, if no variant has a harm, its other violations except
+/// notes.
 fn expected(variants: &[&Decided]) -> Vec<Vec<PropertyId>> {
     let has_harm = |check: &&Decided| !violations(check, |it| is_harm(it.id)).is_empty();
     let has_harm = variants.iter().any(has_harm);

@@ -1,4 +1,9 @@
-//! The advice beside the table: what mends the lock, the fix of a violation, and the second column.
+//! Computes the advice of a check with `--storage`: the options that repair the lock, the fix of a violation, and the second column
+//! of the table.
+//!
+//! The *table* has a row for each single fault, and each *cell* says whether the data is safe under that fault. A *rule* is the way
+//! in which the storage rejects writes (`--fencing`). The first column uses the configured rule, and the second column uses the
+//! storage's best rule. A rule *needs no lock* if it is proved safe whatever the lock does, and that one proof fills the column.
 
 mod restore;
 
@@ -20,6 +25,7 @@ use crate::verdict::status::Conclusion;
 /// The storage's best rule, unless it is the configured one.
 fn better_rule(plan: &CheckPlan) -> Option<&'static str> {
     let own = plan.model.work.as_ref().map(|work| &*work.rule);
+    // The list of rules starts with `off`, and continues in the order in which to suggest them.
     let best = plan.model.storage.map(|storage| storage.rules()[1]);
     best.filter(|best| own != Some(best))
 }
@@ -42,7 +48,8 @@ pub fn without_fix(check: &Decided, session: &mut Session) -> StorageAdvice {
     }
 }
 
-/// The cells of a failed check come after its fix, so that a limit cannot lose the fix to a costly cell.
+/// Computes all of the advice. The table of a failed check is filled after the search for the fix, so that a costly cell cannot use
+/// up the limits that the fix needs.
 pub fn with_fix(check: &Decided, session: &mut Session) -> (FixAdvice, StorageAdvice) {
     let (base, rule) = (&*check.plan, better_rule(&check.plan));
     let (mut found, mut advice) = (StorageAdvice::default(), FixAdvice::default());
@@ -93,6 +100,7 @@ fn second_column(
     let searched =
         (!is_safe).then(|| table::column(session, base, &settings, kind, &|_| Vec::new(), None));
     let cell = |(index, row): (usize, &StorageRow)| match (row.fault, &searched) {
+        // A row without a single fault stands for the faults that the user has configured.
         (None, _) => configured::with_rule(base, rule, is_safe, session),
         (Some(_), Some(searched)) => searched[index].as_it_is,
         (Some(_), None) => Cell::Holds(Proof::WithoutLock),
