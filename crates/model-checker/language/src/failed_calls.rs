@@ -3,6 +3,9 @@
 //! A call is *lost* once the responses that may still arrive cannot decide it. A lost call fails at any time up to its `within`
 //! timeout. Without a timeout, it fails immediately on a network without delay, and at any time or never on a network with a
 //! delay.
+//!
+//! A *protected value* is a `data` field of a service. The *instant network* is a network without message delay. A *handler* is client
+//! code that runs when a notification arrives.
 
 use std::collections::BTreeMap;
 
@@ -11,9 +14,9 @@ use crate::program::{
     Call, ClientKind, Code, DataId, Instruction, LossKind, Machine, Program, ServiceId,
 };
 
-/// The groups of a lock's values for which calls must not all fail: all together, and
-/// each by itself. Values with the same operations stay together, as the rows of a table do,
-/// because a call is refused as a whole.
+/// Groups the values that a lock protects. For each group, the calls must not all fail. The first group has all values, and each
+/// further group has one value. Values with the same operations stay in one group, as the rows of a table do, because a call is
+/// rejected as a whole.
 #[must_use]
 pub fn value_groups(program: &Program, values: Vec<DataId>) -> Vec<Vec<DataId>> {
     let mut groups = BTreeMap::<_, Vec<_>>::new();
@@ -128,8 +131,8 @@ pub fn lossy_calls(program: &Program) -> impl Iterator<Item = &Call> {
     })
 }
 
-/// The first call of a handler that could last until its timeout, with the index of its line. A
-/// handler cannot wait, so the search would let that call fail at once.
+/// The first call of a handler that could last until its timeout, with the index of its line. A handler cannot wait, so the search
+/// would let that call fail immediately.
 #[must_use]
 pub fn timeout_in_handler(program: &Program) -> Option<(&Code, usize)> {
     let can_wait = |line: &Instruction| match line {

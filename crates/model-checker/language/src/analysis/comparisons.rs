@@ -2,6 +2,11 @@
 //!
 //! Old instants, outdated versions and outdated snapshots are merged by default. That is exact only while they are
 //! compared with current values alone.
+//!
+//! To keep the number of states small, the search *abstracts* these values: it stores only what the comparisons need. An *instant* is
+//! a reading of a clock. A *protected value* is a `data` field of a service, and a *snapshot* is what a read of that value returns. A
+//! snapshot or a version is *outdated* once its value has been written again. A *scalar* is a value that is not a record or a
+//! collection.
 
 use super::protected_values::{is_snapshot, is_write};
 use crate::program::control_flow::reach;
@@ -10,7 +15,7 @@ use crate::program::{
 };
 
 impl Type {
-    /// How many scalars of a kind a value of this type can contain.
+    /// The largest number of scalars that pass `is_kind` which a value of this type can contain.
     pub fn count(&self, is_kind: fn(&Type) -> bool, program: &Program) -> usize {
         match self {
             Type::Queue(of, max) | Type::Set(of, max) => {
@@ -118,7 +123,8 @@ impl Program {
             || operations.any(|operation| self.buffers_during_sends(operation))
     }
 
-    /// The arguments and earlier replies of a call wait while it runs at each server in turn.
+    /// Whether a write can happen while the arguments or the earlier replies of a call wait, because the call runs at each server in
+    /// turn.
     fn buffers_during_call(&self, call: &Call) -> bool {
         let operation = self.callee(call);
         let gets_snapshot =
@@ -158,8 +164,8 @@ impl Program {
         types.into_iter().any(|ty| ty.count(is_either, self) > 0)
     }
 
-    /// Whether a kept snapshot that is served, written from or taken as a basis can be of one of several values: the
-    /// entries of a table, or the replicas on several servers.
+    /// Whether a stored snapshot that is served, or from which a write is computed, can belong to one of several values: the entries
+    /// of a table, or the replicas on several servers.
     pub fn has_ambiguous_snapshots(&self) -> bool {
         let has_several = self.any_expression(
             |_, expr| matches!(expr, Expr::SnapshotOf(data) if data.values(&self.data).len() > 1),
@@ -176,7 +182,7 @@ impl Program {
     }
 }
 
-/// Whether a path leads from a line of the first kind to one of the second.
+/// Whether a path leads from a line that passes `first` to a line that passes `second`.
 fn can_precede(
     lines: &[Instruction],
     first: impl Fn(&Instruction) -> bool,
@@ -187,7 +193,8 @@ fn can_precede(
 }
 
 impl Expr {
-    /// The class of the counter that this evaluates to, if it is one.
+    /// The class of the counter that this expression evaluates to, or `None` if it is not a counter. A *class* is a set of counters
+    /// that are compared with one another.
     pub fn counter_class(&self) -> Option<ClassId> {
         let ty = match self {
             Expr::Choose(_, a, b) => return a.counter_class().or(b.counter_class()),

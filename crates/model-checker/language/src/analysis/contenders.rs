@@ -2,6 +2,10 @@
 //!
 //! A thread with a `want` is a *contender* for that lock. It needs state of its own only if it has *rivals*, which are
 //! other contenders of its client for that lock or a conflicting one, or if its holds can nest.
+//!
+//! In a model's code, `want` asks for a lock, `hold` and `drop` begin and end the critical section, and `under` relies on the client's
+//! current grant (its tenure of the lock). A *hold* is one critical section of a thread. An *inner* section begins while the thread
+//! already holds the lock. A *line* is one instruction, and a `Pc` is its position.
 
 use std::collections::BTreeSet;
 
@@ -44,6 +48,7 @@ impl Code {
             return BTreeSet::new();
         }
         let (mut inner, mut visited) = ((0..lines.len()).into_set(), BTreeSet::new());
+        // Each entry has a line, the number of open holds, and whether a `want` during a hold makes the next `hold` a nested hold.
         let mut todo: Vec<(usize, i32, bool)> = vec![(0, 0, false)];
         while let Some((at, depth, nests)) = todo.pop() {
             let (depth, nests) = match &lines[at] {
@@ -79,7 +84,7 @@ impl Code {
         wants.sum::<i32>().max(2)
     }
 
-    /// Whether a `drop` is the one that ends an inner section. If that was not entered, it ends only the attempt.
+    /// Whether a `drop` ends an inner section. If that section was not entered, the `drop` ends only the attempt to acquire the lock.
     pub fn is_inner_drop(&self, pc: Pc, lock: LockId) -> bool {
         let lines = &self.lines;
         let drops = |at: usize| lines[at] == Instruction::Drop(lock);
@@ -92,9 +97,11 @@ impl Code {
 }
 
 impl Program {
-    /// Gives the contenders their variables. It follows the analysis of dead variables, which would reset them.
+    /// Gives the contenders their variables. This must run after the analysis of dead variables, which would reset them.
     pub(crate) fn add_contenders(&mut self) {
         for kind in &mut self.kinds {
+            // The index of the next contender's `hold while` timer. The lower indexes belong to the client as a whole, one for each
+            // lock.
             let mut belief = self.locks.len();
             let codes = || {
                 kind.threads
@@ -132,14 +139,14 @@ impl Program {
         }
     }
 
-    /// A thread as a contender, if it needs state for that.
+    /// The thread's state as a contender for the lock, or `None` if the thread does not need state of its own.
     #[inline]
     pub fn contender(&self, thread: ThreadId, lock: LockId) -> Option<&Contender> {
         let code = self.threads[thread].code;
         self.annotations.contenders.get(&(code, lock))
     }
 
-    /// All such threads of a client.
+    /// The threads of a client that have state as contenders for the lock.
     #[inline]
     pub fn contenders(
         &self,
@@ -155,20 +162,21 @@ impl Program {
         self.contender(thread, lock).is_some_and(|it| it.has_rivals)
     }
 
-    /// All such threads of a client.
+    /// The threads of a client that are contenders with rivals.
     pub fn rivals(&self, client: ClientId, lock: LockId) -> impl Iterator<Item = ThreadId> {
         self.contenders(client, lock)
             .filter(|it| it.1.has_rivals)
             .map(|it| it.0)
     }
 
-    /// Whether a message on the connections of a thread can be a handler's.
+    /// Whether a message on the connections of a thread can come from a handler. Handlers use the connections of their client's first
+    /// thread.
     pub fn shares_connection(&self, thread: ThreadId) -> bool {
         let mut requests = self.handler_lines(thread).filter_map(Instruction::request);
         self.siblings(thread).start == thread && requests.next().is_some()
     }
 
-    /// The `want` of a thread that has no `hold`, and a rival without one. Nothing says which of them gets the lock.
+    /// If two rivals both have no `hold`, returns the `want` of the second rival. Nothing says which of them gets the lock.
     pub fn unclear_holder(&self) -> Option<Site> {
         let clients = self.clients.keys();
         let mut pairs = clients.flat_map(|it| self.locks.keys().map(move |lock| (it, lock)));

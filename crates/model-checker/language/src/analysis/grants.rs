@@ -8,6 +8,10 @@
 //! - A *grant* is one client's tenure of a lock. A thread can *miss* a newer grant of its client, and go on under an
 //!   older one. The monitors must then keep the thread's grant apart from its client's.
 //! - A routine *shows a token* if it names its fencing token in `hold with`.
+//!
+//! In a model's code, `want` asks for a lock, `hold` and `drop` begin and end the critical section, and `under` relies on the client's
+//! current grant (its tenure of the lock). The *monitors* are the code that checks the properties. A lock *guards* the data that it is
+//! meant to protect.
 
 use std::collections::BTreeSet;
 
@@ -33,7 +37,7 @@ impl Instruction {
         matches!(self, Instruction::Hold { lock: held, .. } if *held == lock)
     }
 
-    /// The field and the client of an assignment to a `grant`. The client is absent if the field is cleared.
+    /// The field and the client of an assignment to a `grant`. The client is `None` if the field is cleared.
     fn assigned_grant(&self) -> Option<(&Place, Option<&Expr>)> {
         match self {
             Instruction::Clear(place) => Some((place, None)),
@@ -51,7 +55,7 @@ impl Instruction {
 }
 
 impl Program {
-    /// The locks that a `grant` field in code can be.
+    /// The locks that a `grant` field in code can refer to. An entry of a table can refer to any lock of that table.
     pub fn locks_of(&self, place: &Place) -> IdRange<LockId> {
         let Type::Grant(first) = place.ty else {
             return IdRange::new(LockId(0), LockId(0));
@@ -73,6 +77,8 @@ impl Program {
         codes.flat_map(|it| &self.codes[it].lines)
     }
 
+    /// The locks whose field a routine, with its calls, can assign. `counts` selects assignments by their client, which is `None` if
+    /// the field is cleared.
     fn assigned_locks(
         &self,
         code: CodeId,
@@ -149,8 +155,9 @@ impl Program {
             && matches!(self.codes_of(client).filter(uses_lock).collect::<Vec<_>>()[..], [code] if wants(code) && is_thread(code))
     }
 
-    /// Whether no other code of a thread's client has a `want` for a lock or, if there is none at all, can obtain it.
-    /// Only such a thread can cancel a request with a release that it sends before the grant.
+    /// Whether no other code of the thread's client has a `want` for the lock. If the thread has no `want` either, no other code may
+    /// be able to obtain the lock. Only a thread for which this holds can cancel a request with a release that it sends before the
+    /// grant.
     pub fn is_only_asker(&self, thread: ThreadId, lock: LockId) -> bool {
         let own = &self.threads[thread];
         let wants = |code: CodeId| self.codes[code].lines.contains(&Instruction::Want(lock));
@@ -171,8 +178,8 @@ impl Program {
         )
     }
 
-    /// Whether one thread of a client obtains all its grants, and no other routine depends on them. If the thread is
-    /// started, it must reach `hold` before it uses the grant of its starter.
+    /// Whether one thread of a client obtains all of the client's grants, and no other routine depends on them. If other code starts
+    /// that thread, the thread must reach `hold` before it uses the grant of its starter.
     pub fn has_one_grant_user(&self, client: ClientId, lock: LockId) -> bool {
         let lines = |code: CodeId| &self.codes[code].lines;
         let is_involved = |code: &CodeId| {
@@ -206,7 +213,7 @@ impl Program {
             || self.cleared_by(code).contains(&lock)
     }
 
-    /// Whether one of a client's threads can miss a grant that the client gets, and then use an older one.
+    /// Whether one of a client's threads can miss a grant that the client gets, and then use an older grant.
     pub fn can_miss_grants(&self, client: ClientId, lock: LockId) -> bool {
         let is_granted = |code| self.granted_by(code).contains(&lock);
         let has_several = self.codes_of(client).count() > 1;

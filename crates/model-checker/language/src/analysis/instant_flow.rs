@@ -1,6 +1,9 @@
 //! A data-flow analysis that follows instants from `now` through additions, variables, arguments, results and notifications.
 //!
 //! An *instant* is a reading of a clock plus a constant. Each user of the analysis implements `Facts` to say what it tracks.
+//!
+//! An *addend* is an amount of time that the code adds to an instant or subtracts from it. A *tick* is the model's unit of time. In a
+//! program with real durations (`timing`), a constant duration is an index into a table of durations.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +19,9 @@ enum Node {
     Local(CodeId, u16),
     /// A variable by its owner and number.
     Variable(Owner, u16),
+    /// The results of an operation.
     Answer(CodeId),
+    /// The value that a notification carries.
     Notice(u8),
 }
 
@@ -45,7 +50,7 @@ pub(crate) trait Facts: Clone + Default + PartialEq {
 /// The facts of every variable of a program.
 pub(crate) struct Flow<'a, T> {
     program: &'a Program,
-    /// In ticks, the largest addend in the program.
+    /// In a program that counts ticks, the largest addend in the program.
     max_addend: i64,
     /// The sum of the sizes of all addends.
     pub(crate) total: u64,
@@ -86,7 +91,8 @@ impl<'a, T: Facts> Flow<'a, T> {
         }
     }
 
-    /// The durations that an addend can have. In ticks, a list with its lowest and highest value.
+    /// The durations that an addend can have. In a program that counts ticks, the list may have only some of them, but it includes the
+    /// bounds.
     fn addends(&self, by: &Expr) -> Vec<i64> {
         match (by, &self.program.timing) {
             (Expr::Choose(_, a, b), _) => [self.addends(a), self.addends(b)].concat(),

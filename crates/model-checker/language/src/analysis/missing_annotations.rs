@@ -1,6 +1,10 @@
 //! Finds the lines at which a `want` or `under` annotation may be missing from a model.
 //!
 //! The safeguards that turn a proof into *unknown* use these lines, and so does their advice.
+//!
+//! In a model's code, `want` asks for a lock, `hold` and `drop` begin and end the critical section, and `under` relies on the client's
+//! current grant (its tenure of the lock). A *routine* is the code of one thread, handler or operation, and a *line* is one of its
+//! instructions. A `Site` is a tuple of a routine, the position of a line in it, and a lock.
 
 use std::collections::BTreeSet;
 
@@ -9,8 +13,8 @@ use crate::program::site::Site;
 use crate::program::{Call, ClientId, CodeId, Instruction, LockId, Pc, Program};
 
 impl Program {
-    /// The first call that can grant a lock, or else `hold`, of a client that has no `want` for that lock. One `want`
-    /// is enough for a call that can grant several locks.
+    /// For a client that has no `want` for a lock, returns its first call that can grant that lock, or else its first `hold`. One
+    /// `want` is enough for a call that can grant several locks.
     pub fn missing_want(&self) -> Option<Site> {
         let of_client = |client: ClientId| {
             let lines = || {
@@ -35,8 +39,9 @@ impl Program {
         self.clients.keys().find_map(of_client)
     }
 
-    /// The requests for a lock that their thread may reach without a `want`. A request is a call that takes the lock if it
-    /// is free, or one that can grant it and can block or repeat on the way to `hold`, in a thread that has a `want`.
+    /// The requests for a lock that their thread may reach without a `want`. A call counts as a request if it takes the lock when the
+    /// lock is free. In a thread that has a `want`, a call also counts if it can grant the lock, and can block or repeat on the way to
+    /// `hold`.
     pub fn requests_without_want(&self) -> BTreeSet<Site> {
         let mut sites = BTreeSet::new();
         for client in self.clients.keys() {

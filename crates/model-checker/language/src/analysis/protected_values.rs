@@ -1,6 +1,9 @@
 //! Which protected values are replicas of each other, and which operations pass them on.
 //!
 //! A protected value is a `data` field of a service. A snapshot is what a read of it returns.
+//!
+//! A value's *replicas* are its copies on the servers of its service. A call is *instant* if its service has no message delay. A
+//! *line* is one instruction. A thread has *rivals* if other threads of its client ask for the same lock or a conflicting lock.
 
 use std::collections::BTreeMap;
 
@@ -19,8 +22,8 @@ pub(super) fn is_write(line: &Instruction) -> bool {
 }
 
 impl Program {
-    /// Whether an instant call to several replicas can read at one and write without reading at another. The replicas
-    /// share one record of what the call has read.
+    /// Whether an instant call to several replicas can read at one replica, and write without reading at another. The replicas share
+    /// one record of what the call has read.
     pub fn reads_at_some_replicas(&self) -> bool {
         let mut calls = self.reachable_lines().filter_map(Instruction::request);
         calls.any(|call| {
@@ -67,8 +70,8 @@ impl Program {
             .collect()
     }
 
-    /// The operations that can access a value, directly or through a `send`, or return a stored snapshot. Each has
-    /// whether it can write the value.
+    /// The operations that can access a value, directly or through a `send`, or that can return a stored snapshot. The map leads from
+    /// the service and the number of each operation to whether that operation can write the value.
     pub fn operations_with(&self, data: DataId) -> BTreeMap<(ServiceId, u8), bool> {
         let mut found = BTreeMap::new();
         for (service, known) in self.services.iter_enumerated() {
@@ -92,8 +95,8 @@ impl Program {
         found
     }
 
-    /// Whether a client that asks for a lock has code that can write one of these values. If the request is that of a
-    /// thread with rivals, the code of its rivals does not count.
+    /// Whether a client that asks for a lock has code that can write one of these values. If the request comes from a thread with
+    /// rivals, the code of its rivals does not count.
     pub fn asker_can_write(
         &self,
         client: ClientId,
@@ -129,7 +132,7 @@ impl Program {
             })
     }
 
-    /// Whether an operation can return a snapshot from a variable. Any other is read where it is returned.
+    /// Whether an operation can return a snapshot from a variable. Any other snapshot is read at the place where it is returned.
     pub fn returns_stored_snapshot(&self, operation: &Operation) -> bool {
         let lines = &self.codes[operation.code].lines;
         let mut returned = lines.iter().flat_map(|line| match line {
@@ -141,7 +144,7 @@ impl Program {
             && returned.any(|value| self.loads(value, is_snapshot))
     }
 
-    /// Whether an operation that can write has a path to a positive answer on which it does not.
+    /// Whether an operation that can write has a path to a positive answer on which it does not write.
     pub fn can_answer_without_writing(&self) -> bool {
         let is_answer =
             |line: &Instruction| matches!(line, Instruction::Return(_) | Instruction::End);

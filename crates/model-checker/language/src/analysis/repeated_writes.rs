@@ -1,4 +1,9 @@
 //! Finds the calls with which a thread can repeat a write `from` a snapshot.
+//!
+//! A *snapshot* is what a read of a `data` field returns. A write's *basis* is what it is computed from: a snapshot, the last read, or
+//! nothing (a *blind* write). Calls that repeat the same write get the same number, so that the monitors, which check the properties,
+//! can recognise the repeat. The number 0 marks a write that is not a repeat, or a line that changes the arguments of a repeatable
+//! write.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,7 +30,8 @@ impl Program {
         self.annotations.writes = all;
     }
 
-    /// Whether an operation computes a write from something: itself, or else by the operations that it calls.
+    /// Whether an operation has a write that is not blind. If the operation has no write of its own, the operations that it calls
+    /// count instead.
     pub fn computes_write(&self, service: ServiceId, operation: u8) -> bool {
         let code = self.services[service].operations[usize::from(operation)].code;
         let codes = match self.bases_in([code].into()).next() {
@@ -50,7 +56,7 @@ impl Program {
             })
     }
 
-    /// Empty if neither the thread nor the network can repeat a write.
+    /// The number of each relevant line of a thread's code. The map is empty if neither the thread nor the network can repeat a write.
     fn write_numbers(&self, client: ClientId, code: CodeId) -> BTreeMap<Pc, u16> {
         let lines = &self.codes[code].lines;
         let (mut numbers, mut repeatable) = (BTreeMap::new(), Vec::<&Call>::new());

@@ -1,4 +1,4 @@
-//! Where the requests begin that a thread answers with `serve`.
+//! Finds where each request that a thread answers with `serve` begins.
 //!
 //! A served value is stale only if it was replaced before the request began. A later beginning excuses less, so a
 //! request begins wherever a new one could have arrived: where the thread starts, waits, repeats a loop, or
@@ -7,6 +7,9 @@
 //! A replaced snapshot has a *mark* for each serving thread in whose current request it was still current. A write
 //! sets all marks, and a thread removes its own when a request begins. If no snapshot can pass from one thread to
 //! another, all threads use the same mark. It then names no thread, and clients stay interchangeable.
+//!
+//! `serve` is the statement with which a thread returns data to its own user, as a leader does when it answers a read. A *snapshot* is
+//! what a read of a `data` field returns, and it is *current* until a write replaces the value.
 
 use std::collections::BTreeSet;
 
@@ -55,7 +58,7 @@ impl Program {
             }
         }
         if requests.shares_snapshots {
-            // A thread without a mark must serve current snapshots.
+            // The marks are the bits of a `u8`. A thread without a mark must serve current snapshots.
             requests.marked.truncate(u8::BITS as usize);
         }
         self.annotations.requests = requests;
@@ -89,7 +92,7 @@ impl Program {
     }
 }
 
-/// The values that a `serve` can expose. A table or a replicated value is named by its first.
+/// The values that a `serve` can expose. A table is represented by its first entry, and a replicated value by its first replica.
 fn values_of(served: &Snapshot) -> Vec<DataId> {
     match served {
         Snapshot::LastRead(data) => vec![*data],

@@ -1,4 +1,10 @@
 //! Finds the critical sections that the annotations may hide: those that take no time, and those that a mark excuses.
+//!
+//! In a model's code, `want` asks for a lock, `hold` and `drop` begin and end the critical section, and `under` relies on the client's
+//! current grant (its tenure of the lock). A *mark* is the annotation `indefinitely`, which says that a holder may stay at a place
+//! forever. A *step* is code that runs atomically, so no state shows a critical section that begins and ends in one step. A *routine*
+//! is the code of one thread, handler or operation, and a *line* is one of its instructions. A `Site` is a tuple of a routine, a
+//! position in it, and a lock.
 
 use std::collections::BTreeSet;
 
@@ -49,7 +55,8 @@ impl Program {
         all
     }
 
-    /// Each routine that does not ask for a lock, with a routine of its client that asks for it and drops it.
+    /// Each routine that does not ask for a lock (a *helper*), with a routine of its client that asks for the lock and drops it (an
+    /// *asker*). The tuples are `(helper, asker, lock)`.
     pub(super) fn helpers(&self) -> BTreeSet<(CodeId, CodeId, LockId)> {
         let mut all = BTreeSet::new();
         for client in self.clients.keys() {
@@ -66,7 +73,7 @@ impl Program {
         all
     }
 
-    /// Each thread that only renews a lock, with the thread that it renews for.
+    /// Each thread that only renews a lock (a *watchdog*), with the thread that it renews for and the lock.
     pub fn watchdogs(&self) -> impl Iterator<Item = (CodeId, CodeId, LockId)> {
         self.helpers().into_iter().filter(|(helper, _, lock)| {
             self.granted_by(*helper).contains(lock) && self.guards_of_writes(*helper).is_empty()

@@ -1,4 +1,8 @@
-//! The data and the effects on which two holders can meet. Only there can they do harm that a property shows.
+//! Finds the data and the effects that two lock holders can both use. Two holders can only cause a violation of a property there.
+//!
+//! An *effect* is an external action, such as sending a mail, and its *job* says which work it belongs to. A write is *blind* if it is
+//! not computed from a read. A *contender* is a thread that asks for the lock by itself, in competition with other threads of its
+//! client.
 
 use std::collections::BTreeSet;
 
@@ -8,20 +12,20 @@ use crate::program::{Basis, DataId, Instruction, Program};
 /// What two clients may both touch as holders. Contenders count as clients.
 #[derive(Clone, Debug, Default)]
 pub struct SharedData {
-    /// The values that both may write.
+    /// The values that both clients may write.
     pub written: BTreeSet<DataId>,
     /// Whether one of those writes is not blind.
     pub is_updated: bool,
-    /// Whether one of them can be refused.
+    /// Whether one of those writes can be rejected.
     pub can_be_refused: bool,
-    /// The values that one may write and the other read.
+    /// The values that one client may write and the other client may read.
     pub read: BTreeSet<DataId>,
     /// Whether both may perform an effect for the same job.
     pub has_effect: bool,
 }
 
 impl SharedData {
-    /// An index or a job that is not known may be any.
+    /// Analyses a program. An index or a job that is not known is assumed to have any value.
     #[must_use]
     pub fn of(program: &Program) -> SharedData {
         let has_contenders = |client| {

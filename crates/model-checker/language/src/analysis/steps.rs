@@ -2,6 +2,8 @@
 //!
 //! A *yield point* is a place where a thread is suspended so that other threads can run. A *step* is the code that a thread runs
 //! atomically from one yield point to the next.
+//!
+//! A *label* is a name in the model's code that starts a new step. A *tick* is the model's unit of time.
 
 use crate::program::control_flow::{reach_from, successors};
 use crate::program::operands::{Access, Operand};

@@ -1,4 +1,7 @@
 //! Lookups and small questions about threads and their calls.
+//!
+//! A *line* is one instruction. A *handler* is client code that runs when a notification arrives. A `call` waits for replies, and a
+//! `send` does not. A call is *instant* if its service has no message delay. On the *instant network*, all calls are instant.
 
 use crate::program::{
     Call, CallTarget, ClientKind, Code, IdRange, Instruction, Machine, Operation, Program,
@@ -70,7 +73,7 @@ impl Program {
             && self.network.delay(call.service).is_none()
     }
 
-    /// Whether a reply can change the result of a call that already has enough.
+    /// Whether a further reply can change the result of a call that already has enough replies.
     pub fn uses_surplus_replies(&self, call: &Call) -> bool {
         self.can_reach_several_servers(call)
             && (call.answer != ReplyMode::YesNo && !call.results.is_empty()

@@ -1,4 +1,8 @@
 //! How a program uses its `timer` variables, and which threads do nothing but keep them running.
+//!
+//! A timer counts down, and *runs* until it expires. The answers here tell the search whether it can leave timers out, and replace
+//! each test of a timer by a nondeterministic choice. A *line* is one instruction, and an *operand* is an expression or a variable
+//! that a line uses. The *monitors* are the code that checks the properties.
 
 use crate::program::operands::{Access, Operand};
 use crate::program::{
@@ -30,18 +34,18 @@ impl Expr {
         Operand::Expr(self).subtree().any(is_timer_read)
     }
 
-    /// Whether it is a test of a timer, or a comparison of one.
+    /// Whether the expression tests whether a timer runs, or compares a timer.
     pub(crate) fn is_timer_test(&self) -> bool {
         matches!(self, Expr::IsRunning(_) | Expr::Less(..) | Expr::Is(..))
             && self.operands().into_iter().any(exposes_timer)
     }
 
-    /// Whether it takes more from a timer than whether that runs. Its subexpressions do not count.
+    /// Whether the expression uses more of a timer than whether the timer runs. Its subexpressions do not count.
     pub(crate) fn takes_timer(&self) -> bool {
         !matches!(self, Expr::IsRunning(_)) && self.operands().into_iter().any(is_timer_read)
     }
 
-    /// Whether it is `left of` a timer, and not of a lease.
+    /// Whether the expression is `left of` a timer, and not of a lease.
     pub(crate) fn is_rest_of_timer(&self) -> bool {
         matches!(self, Expr::LeftOf(place) if has_timer(&place.ty))
     }
@@ -58,7 +62,7 @@ impl Instruction {
         self.operands().any(is_timer_read)
     }
 
-    /// Whether it takes more from a timer than the result of a test, a timeout, or the end of a hold.
+    /// Whether the instruction uses more of a timer than the result of a test, a timeout, or the end of a hold.
     fn measures_timer(&self) -> bool {
         match self {
             Instruction::Set(place, Expr::Load(_)) if matches!(place.ty, Type::Timer(_)) => false,
@@ -101,8 +105,8 @@ impl Program {
         !filters && !of_operations.any(awaits_timer) && !lines.any(Instruction::measures_timer)
     }
 
-    /// Whether only timers show what a thread does, and it has no error. No other code tests whether it runs, and no
-    /// monitor follows its work.
+    /// Whether the thread with this number affects only timers, and cannot cause a model error. No other code tests whether the thread
+    /// runs, and no monitor follows its work.
     pub(crate) fn only_serves_timers(&self, kind: &ClientKind, number: u8) -> bool {
         let thread = &kind.threads[usize::from(number)];
         let lines = kind.codes().flat_map(|code| &self.code(code).lines);
@@ -125,7 +129,8 @@ impl Program {
             CallTarget::AnyOne | CallTarget::All => true,
             CallTarget::Others | CallTarget::Those(..) => false,
         };
-        // In ticks, the thread could fill a link, which must prevent a proof at any size of the search.
+        // In a program that counts ticks, the thread's messages could fill a link (the buffer of a connection). That must prevent a
+        // proof at any size of the search.
         let can_fill_link = self.timing.is_none() && self.network.delay(call.service).is_some();
         has_target
             && !can_fill_link
@@ -167,6 +172,7 @@ impl Program {
     }
 }
 
+/// Whether a place is a local variable or a timer, and its indexes are always in range.
 fn is_private(place: &Place) -> bool {
     (matches!(place.base, Base::Local(_)) || matches!(place.ty, Type::Timer(_)))
         && place.has_valid_indexes(&[])

@@ -2,6 +2,9 @@
 //!
 //! Such a local has the lowest value of its type, and a number's type is inferred from all its assignments, even
 //! those that never run. Locals of other types start as `none` or `no`, or have a declared type.
+//!
+//! A *choice* is a type with a fixed list of words, like an enum. A *routine* is the code of one thread, handler or operation, and a
+//! *line* is one of its instructions.
 
 use crate::program::control_flow::reach_from;
 use crate::program::operands::{Access, Operand};
@@ -15,12 +18,12 @@ pub struct UnassignedRead<'a> {
     pub local: &'a Variable,
     /// The routine or condition that reads it.
     pub code: CodeId,
-    /// The first instruction that can read it so.
+    /// The first instruction that can read the local before any assignment.
     pub pc: Pc,
 }
 
 impl Program {
-    /// The first such read of each local, then those of the properties, which read a local in every state.
+    /// The first unassigned read of each local. The reads of the properties follow, because a property reads a local in every state.
     #[must_use]
     pub fn unassigned_reads(&self) -> Vec<UnassignedRead<'_>> {
         let mut reads = Vec::new();

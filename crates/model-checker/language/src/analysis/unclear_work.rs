@@ -8,6 +8,11 @@
 //!
 //! A thread *names* a lock in its annotations, and *inherits* one that its starter holds. A *section* is the code from
 //! a `hold` to its `drop`. A *job* is a thread that only holders start, and that has no second section.
+//!
+//! In a model's code, `want` asks for a lock, `hold` and `drop` begin and end the critical section, and `under` relies on the client's
+//! current grant (its tenure of the lock). The *monitors* are the code that checks the properties. A `background` thread is declared
+//! not to do work under the lock. A client's *kind* is the code that it shares with its copies. A `Site` is a tuple of a routine, the
+//! position of an instruction in it, and a lock.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -49,7 +54,7 @@ impl Program {
         }
     }
 
-    /// The threads that work under one lock of their client, each with a lock that it does not name.
+    /// The threads that work under one lock of their client, each paired with another lock that the thread does not name.
     fn unstated_locks(&self, kind: &ClientKind) -> Vec<(CodeId, LockId)> {
         let locks = Vec::from_iter(self.locks.keys());
         let jobs = locks.chunks(1).chain([&locks[..]]);
@@ -139,7 +144,7 @@ impl Program {
         found
     }
 
-    /// For each line of another routine, whether a thread may be running.
+    /// For each line of the routine `id`, whether the thread with this number may be running at the same time.
     fn may_run_beside(&self, kind: &ClientKind, thread: u8, id: CodeId) -> Vec<bool> {
         let lines = &self.code(id).lines;
         if self.is_handler(id) || self.starters(kind, thread).iter().any(|it| *it != id) {
@@ -157,7 +162,7 @@ impl Program {
         )
     }
 
-    /// Whether a client has a section of a lock that is not within a section of the `outer` ones.
+    /// Whether a client has a section of a lock that is not within a section of the `outer` locks.
     fn is_held_outside(&self, kind: &ClientKind, lock: LockId, outer: &[LockId]) -> bool {
         let holds = |id: &CodeId| self.code(*id).lines.iter().any(|it| it.holds(lock));
         let is_boundary = |it: &Instruction| it.holds(lock) || *it == Instruction::Drop(lock);

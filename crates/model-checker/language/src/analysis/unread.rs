@@ -1,4 +1,7 @@
 //! The variables of a service that nothing reads.
+//!
+//! The search does not need to store such a variable. The *monitors* are the code that checks the properties. A *probe* is a variable
+//! that a user's property reads.
 
 use std::collections::HashSet;
 
@@ -36,6 +39,7 @@ impl Program {
         // A formula reads its variables only if its own target is read. Locals are always stored.
         let formulas = Vec::from_iter(formulas.into_iter().filter_map(formula));
         let mut known = None;
+        // Repeat until the set stops growing.
         while known.replace(read.len()) != Some(read.len()) {
             for Formula { target, value } in &formulas {
                 let is_needed =
@@ -90,7 +94,8 @@ fn is_always_defined(place: &Place) -> bool {
     })
 }
 
-/// Whether a stored value has an effect without being read: it expires, a monitor follows it, or it takes part in renaming.
+/// Whether a stored value has an effect without being read: it expires, a monitor follows it, or it takes part in the renumbering of
+/// counters and ids.
 fn matters_unread(ty: &Type) -> bool {
     matches!(
         ty,

@@ -2,6 +2,9 @@
 //!
 //! A thread is *at work* while it is in the critical section of a lock. In a model's code, `want` asks for a lock, `under` relies
 //! on the client's grant, and `drop` stops acting as holder.
+//!
+//! A *routine* is the code of one thread, handler or operation, and a *line* is one of its instructions. A *grant* is one client's
+//! tenure of a lock. A *label* starts a new atomic step. A *contender* is a thread that asks for the lock by itself.
 
 use crate::program::control_flow::{reach_from, successors};
 use crate::program::work::Change;
@@ -9,7 +12,8 @@ use crate::program::{Code, CodeId, Instruction, LockId, Pc, Program};
 use crate::syntax::ast::Span;
 
 impl Program {
-    /// The changes of a routine. An `under` directly before a `drop` only names a grant.
+    /// The lines of a routine that change whether it is at work under the lock, each with its change. An `under` directly before a
+    /// `drop` only names a grant, and so changes nothing.
     pub(super) fn changes(&self, id: CodeId, lock: LockId) -> impl Iterator<Item = (Pc, Change)> {
         let code = self.code(id);
         let is_under = move |at| self.is_under(id, at, lock);
@@ -82,8 +86,8 @@ impl Program {
         }
     }
 
-    /// Whether an `under` only names the grant that is then dropped, released or renewed. What a `background`
-    /// thread does after that request is declared to be no work.
+    /// Whether an `under` only names the grant that is then dropped, released or renewed. What a `background` thread does after that
+    /// request is declared not to be work.
     pub(super) fn only_manages_lock(&self, id: CodeId, under: usize, lock: LockId) -> bool {
         let lines = &self.code(id).lines;
         let drops = |at| self.code(id).statement_has(at, &Instruction::Drop(lock));
@@ -95,9 +99,9 @@ impl Program {
             && !reached.any(|at| lines[at].ends_step() || self.can_be_work(id, at, lock))
     }
 
-    /// Whether a line is a request that manages a lock, rather than work under it. Its operation has no `effect` or
-    /// `serve`, and writes no guarded data. It can grant or clear that lock or another that the routine is `under`, or
-    /// clear one that the routine drops.
+    /// Whether a line is a request that manages a lock, rather than work under it. The request's operation has no `effect` or `serve`,
+    /// and does not write guarded data. The operation can grant or clear this lock or another lock that the routine is `under`, or it
+    /// can clear a lock that the routine drops.
     fn is_lock_request(&self, id: CodeId, at: usize, lock: LockId) -> bool {
         let code = self.code(id);
         code.lines[at].request().is_some_and(|request| {
@@ -185,7 +189,7 @@ impl Code {
             .collect()
     }
 
-    /// Whether there are statements, and each has such a line.
+    /// Whether `statements` is not empty, and each statement has a line that passes the test.
     fn all_have(&self, statements: &[&Span], test: impl Fn(usize) -> bool) -> bool {
         let has =
             |span: &&Span| (0..self.lines.len()).any(|it| self.spans[it] == **span && test(it));

@@ -17,9 +17,10 @@ use crate::program::{CodeId, Instruction, LockId, Pc, Program};
 /// Annotated instructions of client code. None of them changes what the code does.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Annotations {
-    /// Where a holder may stay, or return, for ever.
+    /// The places at which a holder may stay, or to which it may return, forever.
     pub indefinitely: BTreeSet<(CodeId, Pc)>,
-    /// What the marks name: for each name, the locks that it can stand for. A mark without an entry names nothing.
+    /// The locks that the marks name: for each name in a mark, the locks that the name can stand for. A mark without an entry names
+    /// nothing.
     pub marked_locks: BTreeMap<(CodeId, Pc), Vec<Vec<LockId>>>,
     /// The threads that keep their own holds.
     pub contenders: BTreeMap<(CodeId, LockId), Contender>,
@@ -90,8 +91,8 @@ impl Annotations {
 }
 
 impl Program {
-    /// The locks that each name in the mark of an instruction can stand for. It stands for the one that its client
-    /// holds, if that is only one. No name is like one that can stand for any lock.
+    /// The locks that each name in the mark of an instruction can stand for. A name stands for the lock that its client holds, if the
+    /// client holds only one of them. A mark without a name is treated like a name that can stand for any lock.
     pub fn marked_locks(&self, code: CodeId, pc: Pc) -> Vec<Vec<LockId>> {
         match self.annotations.marked_locks.get(&(code, pc)) {
             Some(named) => named.clone(),
@@ -102,7 +103,7 @@ impl Program {
         }
     }
 
-    /// A mark that names no lock although its client can hold several, with one of them.
+    /// A mark that does not name a lock although its client can hold several locks, with one of those locks.
     pub fn unnamed_mark(&self) -> Option<(CodeId, Pc, LockId)> {
         let annotations = &self.annotations;
         let mut unnamed = annotations
@@ -121,12 +122,13 @@ impl Program {
         })
     }
 
-    /// Whether a thread that executes this instruction gives up its attempts: at `wait any` and `stop`, but not
-    /// at the end of its code.
+    /// Whether a thread that executes this instruction gives up its attempts to acquire a lock. It does so at `wait any` and `stop`,
+    /// but not at the end of its code.
     pub fn gives_up(&self, code: CodeId, pc: Pc) -> bool {
         let (known, at) = (&self.codes[code], usize::from(pc));
         match known.lines.get(at) {
             Some(Instruction::WaitAny) => true,
+            // The `Stop` at the end of the code is generated, and so has an empty span.
             Some(Instruction::Stop) => !known.spans[at].is_empty(),
             _ => false,
         }

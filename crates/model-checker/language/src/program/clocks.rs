@@ -3,6 +3,9 @@
 //! Models cannot observe real time. A clock with rate `p/q` cycles through `q` phases whose
 //! advances sum to `p`, so a fast clock sometimes advances by two ticks and a slow one by none. The
 //! phases are tabulated here; engines only follow the table.
+//!
+//! A *tick* is the model's unit of time. A clock's *offset* is its distance from real time, and its *skew* is its distance from
+//! another clock. A *timed* program has real durations instead of ticks.
 
 use super::{ServerId, ServiceId};
 /// The clocks that affect behaviour and can differ from real time.
@@ -30,7 +33,7 @@ pub struct Clock {
     pub ahead: Vec<i16>,
     /// The maximum initial skew to other clocks, which restricts combinations of [`Clock::ahead`].
     pub apart: Option<u16>,
-    /// Whether code reads it with `now`. Otherwise its offset is unobservable.
+    /// Whether code reads the clock with `now`. Otherwise its offset is unobservable.
     pub is_read: bool,
 }
 
@@ -56,11 +59,11 @@ impl ClockOwner {
 /// A clock's behaviour during one tick of real time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClockPhase {
-    /// The ticks it advances.
+    /// The number of ticks by which the clock advances.
     pub moves: u16,
     /// The next phase.
     pub next: u8,
-    /// The rate that it belongs to.
+    /// The rate that this phase belongs to.
     pub rate: Rate,
 }
 
@@ -266,7 +269,7 @@ mod tests {
         }
     }
 
-    /// Seven differences, from -3 to 3.
+    /// Two clocks can differ by -3 to 3 ticks, which gives seven combinations.
     #[test]
     fn only_relative_clock_offsets_matter() {
         let clocks = apart(&[3, 3], true);

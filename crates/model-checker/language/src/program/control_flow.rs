@@ -1,4 +1,7 @@
 //! Queries on the control-flow graph of a routine, which is the list of instructions of one thread, handler or operation.
+//!
+//! A *line* is one instruction. A *yield point* is a place where a thread is suspended so that other threads can run. A *tick* is the
+//! model's unit of time. A *timed* program has real durations instead of ticks.
 
 use crate::program::{Code, Expr, Instruction, Literal, Pc, Ticks};
 
@@ -52,7 +55,7 @@ impl Code {
     }
 }
 
-/// Follows a chain of jumps. Their cycles are rejected on loading.
+/// Follows a chain of jumps, and returns its end. A model with a cycle of jumps is rejected when it is loaded.
 pub fn follow_jumps(lines: &[Instruction], mut at: Pc) -> Pc {
     for _ in 0..lines.len() {
         match lines.get(usize::from(at)) {
@@ -83,7 +86,7 @@ pub fn successors(lines: &[Instruction], at: usize) -> Vec<usize> {
         .collect()
 }
 
-/// For each line, whether a path leads there from an opening line without passing a closing one.
+/// For each line, whether a path leads there from a line that passes `opens`, without continuing past a line that passes `closes`.
 pub(crate) fn reach(
     lines: &[Instruction],
     opens: &dyn Fn(&Instruction) -> bool,
@@ -94,7 +97,8 @@ pub(crate) fn reach(
     reach_from(lines, after, &|at| closes(&lines[at]))
 }
 
-/// For each line, whether a path leads there from one of the lines in `todo` without leaving a barrier.
+/// For each line, whether a path leads there from one of the lines in `todo`. A barrier itself can be reached, but no path continues
+/// past it.
 pub fn reach_from(
     lines: &[Instruction],
     mut todo: Vec<usize>,

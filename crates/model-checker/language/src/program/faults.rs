@@ -1,19 +1,23 @@
 //! Lists the faults of a program: each kind of fault, the parts of the model that it could affect, and whether it is enabled for
 //! them.
+//!
+//! A fault's *budget* is the number of times that it can happen, so a budget of 0 turns the fault off. A *declared* fault is a `fault`
+//! block in the model's own code. A *node* is a machine on which clients run. A *handler* is client code that runs when a notification
+//! arrives.
 
 use FaultKind::*;
 
 use crate::program::clocks::{Clock, ClockOwner, Rate};
 use crate::program::{Delay, LossKind, Machine, Program, ServiceId};
 
-/// A kind of fault. Those that count in the cost of a counterexample come first.
+/// A kind of fault. The kinds that count towards the cost of a counterexample come first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[allow(missing_docs, reason = "the manual describes them by their labels")]
 pub enum FaultKind {
     Declared,
     Pause,
     Crash,
-    /// Immediately, or after a crash.
+    /// A machine restarts, either immediately or after a crash.
     Restart,
     Partition,
     Duplicate,
@@ -51,7 +55,7 @@ impl FaultKind {
 /// A part of the system that a kind of fault could affect.
 #[derive(Clone, Debug)]
 pub struct FaultTarget {
-    /// Such as `lock`, `lock.acquire` or `A/heart`.
+    /// The name of the part, such as `lock`, `lock.acquire` or `A/heart`.
     pub name: String,
     /// `None` for a part of the clients.
     pub service: Option<ServiceId>,
@@ -86,6 +90,7 @@ impl Program {
             (Restart, self.of_machines(&restarts)),
             (LostRequest, self.of_operations(LossKind::Request)),
             (LostAnswer, self.of_operations(LossKind::Answer)),
+            // A rule that loses nothing is a rule for duplicated messages.
             (Duplicate, self.of_operations(LossKind::Nothing)),
             (MessageDelay, self.of_delays(is_late)),
             (Reordering, self.of_delays(|delay| delay.reorders)),

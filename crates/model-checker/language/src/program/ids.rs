@@ -31,7 +31,7 @@ macro_rules! ids {
             }
         }
 
-        /// For the positions of a list. One that does not fit occurs only in a model that the resolver goes on to reject.
+        /// Converts a position in a list. A position that does not fit occurs only in a model that the resolver goes on to reject.
         impl From<usize> for $id {
             #[inline]
             fn from(position: usize) -> $id {
@@ -46,7 +46,7 @@ macro_rules! ids {
             }
         })*
 
-        /// Only the number, so that the dump of a state stays short.
+        /// Prints only the number, so that the dump of a state stays short.
         impl fmt::Debug for $id {
             fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
                 fmt::Display::fmt(&usize::from(*self), out)
@@ -82,9 +82,9 @@ ids! {
 /// Consecutive ids, from `start` to before `end`. The standard range iterates only over numbers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct IdRange<Id> {
-    /// The first.
+    /// The first id.
     pub start: Id,
-    /// The one after the last.
+    /// The id after the last id of the range.
     pub end: Id,
 }
 
@@ -95,13 +95,13 @@ impl<Id: Ord> IdRange<Id> {
         IdRange { start, end }
     }
 
-    /// Whether it has this id.
+    /// Whether the range has this id.
     #[inline]
     pub fn contains(&self, id: &Id) -> bool {
         self.start <= *id && *id < self.end
     }
 
-    /// Whether it has no id.
+    /// Whether the range is empty.
     #[inline]
     pub fn is_empty(&self) -> bool {
         self.start >= self.end

@@ -1,6 +1,9 @@
 //! Nondeterministic initial state: variables declared `= any`, clock rates and offsets.
 //!
 //! These are chosen before any other transition, and volatile variables again after each restart.
+//!
+//! A variable is *open* if it is declared `= any`, so that the search tries each of its possible values. A *volatile* variable loses
+//! its value in a restart. A *node* is a machine on which clients run.
 
 use crate::program::{ClientId, Literal, Machine, Program, ServerId, ServiceId, Type, Variable};
 
@@ -18,7 +21,7 @@ pub enum VariableOwner {
 }
 
 impl Variable {
-    /// Whether its initial value, or that of each table entry, is nondeterministic.
+    /// Whether the variable's initial value, or the initial value of each of its table entries, is nondeterministic.
     #[must_use]
     pub fn is_open(&self) -> bool {
         let mut value = &self.initial;
@@ -88,7 +91,7 @@ impl Program {
         }
     }
 
-    /// The indexes of the variables declared `= any`.
+    /// The variables that are declared `= any`, each as its owner and its index among that owner's variables.
     #[must_use]
     pub fn open_variables(&self, owners: &[VariableOwner]) -> Vec<(VariableOwner, usize)> {
         let of = |owner: &VariableOwner| {

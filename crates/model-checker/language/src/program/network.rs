@@ -4,6 +4,9 @@
 //! times out; its remaining messages stay in flight. Each message slot has a [`ThreadId`] after
 //! those of the real threads. Monitors treat it as a thread of the sending client, so a late write
 //! is checked against the state in which it was sent.
+//!
+//! A *link* holds the messages in flight from one sender to one server, and has a fixed number of *message slots*. The *monitors* are
+//! the code that checks the properties.
 
 use crate::program::{
     ClientId, Delay, IdRange, Link, Machine, Network, Program, Sender, ServerId, ServiceId,
@@ -11,7 +14,7 @@ use crate::program::{
 };
 
 impl Link {
-    /// The ids of its message slots.
+    /// The ids of the link's message slots.
     #[must_use]
     pub fn messages(&self) -> IdRange<ThreadId> {
         IdRange::new(self.first, self.first + self.room)

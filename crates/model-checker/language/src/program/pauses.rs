@@ -1,4 +1,8 @@
 //! What a pause stops: a node, a client or a thread.
+//!
+//! A *pause* stops code while time goes on, as a long garbage collection does. Its *target* is what it stops. A *node* is a machine on
+//! which clients run. A *handler* is client code that runs when a notification arrives. A pause *rule* allows pauses of some targets,
+//! and its *gap* is the time after a pause in which the same threads are not paused again.
 
 use crate::program::timing::Nanos;
 use crate::program::{ClientId, Machine, PauseTarget, Program, ThreadId};
@@ -15,7 +19,8 @@ pub fn is_client_paused(
 }
 
 impl Program {
-    /// The target that pauses one whole client and no other: its node, if it is alone there.
+    /// The target that pauses one whole client and no other client. That is the client's node if the client is alone there, and
+    /// otherwise the client itself.
     #[must_use]
     pub fn client_pause(&self, client: ClientId) -> PauseTarget {
         let node = self.clients[client].node;
@@ -70,7 +75,8 @@ impl Program {
         rules.any(|rule| rule.count != Some(0) && rule.of.iter().any(|it| targets.contains(it)))
     }
 
-    /// The time after a pause of this target in which its threads are not paused again; `None` if there is none.
+    /// The time after a pause of this target in which its threads are not paused again. Returns `None` if the rule has no gap, or if
+    /// the program does not have real durations.
     #[must_use]
     pub fn pause_gap(&self, target: PauseTarget) -> Option<Nanos> {
         self.timing.as_ref()?;

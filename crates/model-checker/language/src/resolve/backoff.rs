@@ -1,4 +1,7 @@
 //! Lowers the interval of `retry CALL every first doubling to cap`.
+//!
+//! This is exponential backoff. The resolver *lowers* (translates) the syntax tree to instructions. The possible intervals are
+//! computed in advance, and a generated variable holds the next interval. A *timed* program has real durations instead of ticks.
 
 use fencepost_document::help::Help;
 
@@ -39,7 +42,7 @@ impl Lower<'_, '_> {
         Some(Backoff { next, intervals })
     }
 
-    /// `None` after an error, and in unreachable code.
+    /// The intervals from `first` to `cap`. Returns `None` after an error, and in unreachable code.
     fn intervals(
         &mut self,
         first: &SpannedExpr,
@@ -71,7 +74,7 @@ impl Lower<'_, '_> {
         Some(lowered.collect())
     }
 
-    /// Ticks or nanoseconds.
+    /// The value of a constant time, in ticks or, in a timed program, in nanoseconds.
     fn constant_time(&mut self, expr: &SpannedExpr) -> Option<i64> {
         match self.env.durations {
             Some(table) => {

@@ -2,6 +2,9 @@
 //!
 //! Lowering the syntax tree to instructions needs the final indexes, but the durations are only discovered during lowering. The
 //! model is therefore resolved repeatedly. Each *attempt* adds the durations that were missing in the previous attempt.
+//!
+//! A *timed* program has real durations instead of ticks. Its *step* is the duration that the key `time.step` sets, and a number
+//! without a unit counts steps.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeSet, HashSet};
@@ -120,6 +123,7 @@ pub fn resolve_timed(
         let (decl, properties) = reindexed(decl, properties, declared, &table);
         let result = super::resolve_once(&decl, &properties, Some(&table));
         let missing = table.missing.into_inner();
+        // The attempt is final if it has found no new duration, and no new duration that a variable may hold.
         let assumed = std::mem::replace(&mut storable, table.storable.into_inner());
         if missing.is_empty() && assumed == storable {
             let mut program = result.map_err(once_per_parameter)?;

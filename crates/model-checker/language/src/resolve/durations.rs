@@ -1,6 +1,11 @@
 //! Lowers durations to indexes, and rejects what has no meaning in continuous time.
 //!
 //! Code that the parameters make unreachable is exempt, so one program can serve tick and timed variants.
+//!
+//! The resolver *lowers* (translates) the syntax tree to instructions. In a *timed* model, which has real durations instead of ticks,
+//! an instruction refers to a duration by its index in a sorted table. To *fold* an expression is to compute its value while the model
+//! is loaded. To *tabulate* arithmetic on a variable is to compute the result for each possible value in advance. `self.dead` says
+//! that the current code is unreachable.
 
 use fencepost_document::duration;
 
@@ -17,9 +22,9 @@ use crate::syntax::ast::{self, BinaryOp, Span, SpannedExpr};
 /// Where the result of an expression goes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Usage {
-    /// Anywhere, so a variable may come to hold it.
+    /// The result can go anywhere, so a variable may come to hold it.
     Value,
-    /// Only into a wait, a timer or a lease.
+    /// The result goes only into a wait, a timer or a lease.
     Operand,
 }
 
@@ -42,7 +47,7 @@ impl Lower<'_, '_> {
         expected: Option<&Type>,
         usage: Usage,
     ) -> Option<Typed> {
-        // Their right operand may be unreachable.
+        // `and` and `or` are not folded here, because their right operand may be unreachable.
         if matches!(&expr.node, ast::Expr::Binary(_, it, _) if matches!(it.node, BinaryOp::And | BinaryOp::Or))
         {
             return None;

@@ -1,4 +1,7 @@
 //! Resolves the fields of `first of q`, and of the other expressions that select a member of a collection.
+//!
+//! A *place* is a variable, or a part of a variable. A field can only be read from a place, so the selected member must become a
+//! place. To *hoist* an expression is to evaluate it into a temporary variable before the statement that uses it.
 
 use super::env::Part;
 use super::lower::{Context, Lower, ResolvedPlace};
@@ -22,7 +25,7 @@ impl Lower<'_, '_> {
         })
     }
 
-    /// A part of the queue itself, so that guards and properties can read it too.
+    /// The first member as a part of the queue itself. It needs no temporary variable, so guards and properties can read it too.
     fn first_member(&mut self, queue: &SpannedExpr) -> Option<ResolvedPlace> {
         let found = self.place_to_read(queue)?;
         let Type::Queue(member, _) = found.ty.known()?.clone() else {
@@ -51,7 +54,7 @@ impl Lower<'_, '_> {
         Some(found)
     }
 
-    /// `first of q.owner` as `(first of q).owner`, if `q` is the queue. The parser takes `q.owner` for it.
+    /// Rewrites `first of q.owner` as `(first of q).owner`, if `q` is the queue. The parser has taken `q.owner` to be the queue.
     pub(super) fn as_field_of_first(&mut self, expr: &SpannedExpr) -> Option<SpannedExpr> {
         let Expr::Pick(pick) = &expr.node else {
             return None;

@@ -1,4 +1,8 @@
 //! What an operation does with a value that its caller has read in an earlier call.
+//!
+//! This is part of the analysis of stale decisions (check-then-act races). An *operation* is the code that a service runs for a call,
+//! and a *protected value* is a `data` field of a service. An *action* is a write or an `effect`. A *snapshot* is what a read returns,
+//! and a write is *blind* if it is not computed from a read.
 
 use std::collections::BTreeSet;
 
@@ -60,7 +64,7 @@ impl Value<'_> {
         matches!(line, Instruction::Write(place, Basis::Blind) if self.may_be(place))
     }
 
-    /// Whether an operation can read the value, and then reach such a line without writing the value.
+    /// Whether an operation can read the value, and then reach a line that passes `is_end` without writing the value.
     pub(super) fn is_read_before(&self, code: CodeId, is_end: fn(&Instruction) -> bool) -> bool {
         let lines = &self.program.codes[code].lines;
         lines.iter().enumerate().any(|(at, line)| match line {

@@ -1,5 +1,9 @@
 //! Interprocedural summaries of how operations use their caller's snapshots and grants, propagated
 //! through `send` to a fixed point.
+//!
+//! An *operation* is the code that a service runs for a call. A *protected value* is a `data` field of a service, and a *snapshot* is
+//! what a read of that value returns. The caller's *basis* is its last read of a value, from which its next write is computed. A
+//! *grant* is one client's tenure of a lock. An answer is *positive* if the operation returns instead of rejecting the call.
 
 use std::collections::BTreeSet;
 
@@ -8,19 +12,21 @@ use fencepost_document::collections::IntoTree;
 use crate::program::control_flow::successors;
 use crate::program::{Basis, DataId, Instruction, LockId, Program};
 
+/// The summary of one operation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Effect {
-    /// The protected values that it may write from the caller's basis.
+    /// The protected values that the operation may write from the caller's basis.
     pub from_last_read: BTreeSet<DataId>,
-    /// The locks that guard what it may write.
+    /// The locks that guard what the operation may write.
     pub under: BTreeSet<LockId>,
-    /// The protected values that it has certainly read, or written, when it answers positively.
+    /// The protected values that the operation has certainly read, or written, when it answers positively.
     pub reads: BTreeSet<DataId>,
-    /// Whether every answer is positive, and comes at once.
+    /// Whether every answer is positive, and comes immediately.
     pub always_positive: bool,
 }
 
-/// Indexed by service and operation. Includes operations sent on the caller's behalf.
+/// The summary of each operation, indexed by service and operation. A summary includes the operations that are sent on the caller's
+/// behalf.
 pub(super) fn effects(program: &Program) -> Vec<Vec<Effect>> {
     let mut effects: Vec<Vec<Effect>> = program
         .services
@@ -96,7 +102,8 @@ fn own_effect(lines: &[Instruction], program: &Program) -> Effect {
     effect
 }
 
-/// Must-analysis: the values read on every path to each instruction; `None` if unreachable.
+/// For each instruction, the values that are read or written on every path to it. The entry is `None` if the instruction is
+/// unreachable.
 fn read_before(lines: &[Instruction], program: &Program) -> Vec<Option<BTreeSet<DataId>>> {
     let mut known: Vec<Option<BTreeSet<DataId>>> = vec![None; lines.len()];
     if lines.is_empty() {

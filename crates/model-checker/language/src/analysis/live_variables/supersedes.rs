@@ -13,6 +13,11 @@
 //! If A does write without acquiring, that write is under no grant. The search sees this, and restarts with the grant
 //! kept. The second case excludes releases, because only a release could depend on a missing grant without being
 //! noticed.
+//!
+//! A *grant* is one client's tenure of a lock, and begins when a *quorum* (enough servers) has given it the lock. A grant is *dead* if
+//! nothing that follows can depend on it, so that the search need not store it. A call *supersedes* a grant if the grant is dead
+//! whenever the call succeeds. `want` is the annotation with which a client asks for a lock. The *monitors* are the code that checks
+//! the properties.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +28,9 @@ use crate::program::{Call, ClientId, Expr, Instruction, Literal, LockId, Place, 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Field {
     Unknown,
+    /// A test has found that the lock is free.
     Free,
+    /// The lock has been granted to the caller.
     Taken,
 }
 
@@ -80,8 +87,9 @@ impl Program {
     }
 }
 
-/// Whether the previous grant is dead before a call that succeeds. Calls that may renew it count only in a program
-/// that has no call which certainly acquires. If the thread `can_miss` a grant, this very call must begin the new one.
+/// Whether the previous grant is dead before a call that succeeds. Calls that may renew the grant count only in a program that has no
+/// call which certainly acquires. `can_miss` says that the thread can be unaware of a newer grant of its client. This very call must
+/// then begin the new grant.
 pub(super) fn supersedes(program: &Program, call: &Call, lock: LockId, can_miss: bool) -> bool {
     if can_miss {
         program.locks[lock].quorum <= 1 && grants(program, call, lock, true)
@@ -91,7 +99,8 @@ pub(super) fn supersedes(program: &Program, call: &Call, lock: LockId, can_miss:
     }
 }
 
-/// Whether a positive answer to a call implies that its client gets a quorum of the lock, if `fresh` by a new grant.
+/// Whether a positive answer to a call implies that its client gets a quorum of the lock. If `fresh` is true, the grant must be new,
+/// and a renewal does not count.
 fn grants(program: &Program, call: &Call, lock: LockId, fresh: bool) -> bool {
     let (known, operation) = (&program.locks[lock], program.callee(call));
     let servers = program.services[call.service].servers;
@@ -103,7 +112,7 @@ fn grants(program: &Program, call: &Call, lock: LockId, fresh: bool) -> bool {
         && always_grants(&program.codes[operation.code].lines, lock, fresh)
 }
 
-/// Whether every path to a positive answer grants the lock to the caller, if `fresh` after finding it free.
+/// Whether every path to a positive answer grants the lock to the caller. If `fresh` is true, the path must first find the lock free.
 fn always_grants(lines: &[Instruction], lock: LockId, fresh: bool) -> bool {
     let is_positive = |ticks: &Expr| matches!(ticks, Expr::Value(Literal::Number(1..)));
     let mut seen = BTreeSet::new();
@@ -161,6 +170,7 @@ fn is_field(place: &Place, lock: LockId) -> bool {
     place.ty == Type::Grant(lock) && place.path.is_empty()
 }
 
+/// Whether the lock must be free if the condition has this outcome.
 fn means_free(condition: &Expr, outcome: bool, lock: LockId) -> bool {
     match (condition, outcome) {
         (Expr::Not(inner), _) => means_free(inner, !outcome, lock),

@@ -1,6 +1,9 @@
 //! Durations in constant expressions.
 //!
-//! Where a duration is needed, a literal without a unit is that many steps. A parameter without a unit must be 0.
+//! Where a duration is needed, a literal without a unit is that many steps. A *step* is the duration that the model sets with the key
+//! `time.step`. A parameter without a unit must be 0.
+//!
+//! To *fold* an expression is to compute its value while the model is loaded.
 
 use std::collections::BTreeSet;
 
@@ -37,8 +40,8 @@ pub(super) fn literal(
     Ok(Value::Amount(Amount::duration(nanos)))
 }
 
-/// For an expression of only literals and parameters, whether it mentions a duration or a fraction, which have no
-/// arithmetic at run time. Marks the parameters as used.
+/// Whether the expression mentions a duration or a fraction, which have no arithmetic at run time. Returns `None` unless the
+/// expression has only literals and parameters. Marks the parameters as used.
 pub(in crate::resolve) fn must_be_folded(
     expr: &SpannedExpr,
     parameters: &Parameters<'_>,
@@ -69,7 +72,7 @@ fn unitless<'p>(expr: &SpannedExpr, parameters: &Parameters<'p>) -> Option<&'p P
         Expr::Name(name) => named(name, parameters)
             .filter(|it| matches!(it.value, Constant::Number(number) if number != 0)),
         Expr::Minus(inner) => of(inner),
-        // The last operand first: factors usually precede the duration that they scale.
+        // The last operand is tried first, because factors usually precede the duration that they scale.
         Expr::Binary(left, _, right) => of(right).or_else(|| of(left)),
         Expr::Choose(yes, condition, no) => {
             match evaluate(condition, parameters, &mut BTreeSet::new()) {
@@ -110,7 +113,7 @@ pub(in crate::resolve) fn as_duration(
     nanos.ok_or_else(|| NotConstant::new(&expr.span, "this duration is too long"))
 }
 
-/// Two numbers, or two durations if one operand is a duration.
+/// Converts two operands to the same dimension: two numbers, or two durations if one operand is a duration.
 pub(super) fn alike(
     left: Operand<'_>,
     right: Operand<'_>,
