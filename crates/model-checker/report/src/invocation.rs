@@ -1,4 +1,7 @@
 //! Builds the shell commands that reports suggest for reproducing a result.
+//!
+//! A *plan* is what one check was asked to do: the model, its variant, its overrides and its properties. An *override* is a setting
+//! from the command line, such as `--set ttl=30s`. `Harms` is a set of the properties of jobs (`--job`).
 
 use fencepost_check::job::JobPlan;
 use fencepost_check::plan::arguments::all_arguments;
@@ -67,7 +70,7 @@ impl Invocation {
         self.with_accepted(subcommand, plan, if is_default { &[] } else { properties })
     }
 
-    /// The command that varies one key of the plan. Unlike the others, it needs the name of the default model.
+    /// The `margin` command, which varies one key of the plan. Unlike the other commands, it must name even the default model.
     pub(crate) fn margin(&self, plan: &CheckPlan, key: &str, properties: &[PropertyId]) -> String {
         let [model, key] = [&plan.argument, key].map(for_a_shell);
         let options = options(plan.variant.as_deref(), &plan.overrides);
@@ -140,7 +143,7 @@ impl Invocation {
     }
 }
 
-/// Each argument is followed by a space.
+/// Returns the arguments that select the model, the variant and the overrides. Each argument is followed by a space.
 fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> String {
     let options = options(variant, overrides);
     // Omit the default model unless it would be the only argument.

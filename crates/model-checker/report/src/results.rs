@@ -1,16 +1,20 @@
 //! [`Results`]: everything that one report is about, and [`Subject`], the kinds into which it divides.
+//!
+//! A *configuration* is a model, or a file of jobs, with one variant and one set of overrides. A *variant* is a named set of settings
+//! in a file, together with the verdicts that the file expects. *Jobs* are pieces of code that are described in one line each, as with
+//! `--job`. A *storage* is the database that `--storage` adds to a model.
 
 use std::slice;
 
 use fencepost_check::job::JobCheck;
 use fencepost_check::{CheckResult, Conclusion, EarlyTable, Kind, StorageCheck};
 
-/// Each check is that of one configuration. The checks of one file follow each other.
+/// The results of all checks in a report. Each check covers one configuration, and the checks of one file follow each other.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Results<'a> {
     pub models: &'a [CheckResult],
     pub jobs: &'a [JobCheck],
-    /// A table that is known before any check has verdicts.
+    /// A storage's table of what each fault does to the data, if the table is known before any check has verdicts.
     pub early_table: Option<&'a EarlyTable>,
 }
 

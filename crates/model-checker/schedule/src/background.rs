@@ -1,4 +1,8 @@
 //! Executes the events between scheduled client steps: `happens` entries, deliveries and urgent actions.
+//!
+//! A *schedule* is a file that fixes one execution of a model, in time units called *ticks*. Its `happens` entries name events other
+//! than client steps, such as a crash, in the words of a timeline. An event can have several accepted *wordings*. An event is *enabled*
+//! if the model allows it in the current state, and to *fire* it is to execute it. An *urgent* event must happen before time can pass.
 
 use std::cmp::Reverse;
 
@@ -13,6 +17,7 @@ use crate::obstacle::{Obstacle, Reason, SchedulePart};
 use crate::plan::ScheduledEvent;
 
 impl Executor<'_> {
+    /// Fires the events that precede the clients' steps in a tick: scheduled events, arrivals of messages and urgent events.
     pub(super) fn begin_tick(&mut self) {
         self.alternatives.clear();
         // Bounded, in case the model never lets time pass.
@@ -21,6 +26,7 @@ impl Executor<'_> {
                 continue;
             }
             let enabled = self.enabled();
+            // A message arrives now, unless its receiver ignores the reply or the schedule mentions the message in a later tick.
             let waits = |event: &&Event| {
                 let arrives = matches!(event, Event::Deliver { .. })
                     && !self.node.state.ignores_reply(&self.model.program, event);
@@ -60,6 +66,7 @@ impl Executor<'_> {
             return false;
         }
         let enabled = self.described_events();
+        // An event whose wording equals the entry is preferred to an event whose wording only begins with the entry.
         let found = due.into_iter().find_map(|(at, entry)| {
             let exact = enabled
                 .iter()
@@ -129,6 +136,7 @@ impl Executor<'_> {
         truth.or(enabled.first()).cloned()
     }
 
+    /// Fails if a `happens` entry of this tick has not fired. The error suggests the enabled events, the most similar first.
     pub(super) fn check_events_fired(&self) -> Result<(), Obstacle> {
         let mut happens = self.plan.happens.iter().zip(&self.fired);
         let missing = |(entry, has): (&ScheduledEvent, &bool)| entry.tick == self.tick && !has;
@@ -147,6 +155,7 @@ impl Executor<'_> {
 
     /// Runs rules and secondary threads until time can pass.
     pub(super) fn run_background(&mut self) {
+        // Only the schedule may fire these events, which include the steps of each client's main thread.
         let is_planned = |event: &Event| match event {
             Event::Act { thread, .. } => self
                 .model

@@ -1,4 +1,8 @@
 //! Parses a schedule's `[[client]]` table: either arrival, rounds and pauses, or explicit steps.
+//!
+//! A *schedule* is a file that fixes one execution of a model. A *free-running* client arrives at a given time, runs its program a
+//! given number of times (its *rounds*), and takes steps whenever it is not paused. The *locations* record where each part is in the
+//! file, for later error messages.
 
 use fencepost_document::fields::{Field, Fields};
 use fencepost_document::node::Node;
@@ -19,7 +23,7 @@ pub(super) struct ParsedClient {
     pub name: fencepost_document::text::Location,
 }
 
-/// Returns `None` if the name is missing or not in the model.
+/// Parses one `[[client]]` table. Returns `None` if the name is missing or not in the model.
 pub(super) fn read(node: &Node, model: &Model, errors: &mut Errors) -> Option<ParsedClient> {
     let fields = errors.fields("client", "", node, keys::CLIENT)?;
     let name = errors.take(fields.required("name"))?;
@@ -169,7 +173,7 @@ fn pause(path: &str, node: &Node, program: &Program, errors: &mut Errors) -> Opt
     Some(Pause { from, to: Some(to) })
 }
 
-/// The client must get to act between two pauses.
+/// Whether a pause begins after the previous pause has ended. The client must get to act between two pauses.
 fn is_after(stop: Pause, before: Pause) -> bool {
     before.to.is_some_and(|to| to < stop.from)
 }

@@ -1,4 +1,9 @@
 //! The state of a schedule in execution: current model state, path so far and each client's progress.
+//!
+//! A *schedule* is a file that fixes one execution of a model, and the `Plan` is its parsed form. Its *intent* is what it prescribes
+//! for a client in one tick. A *round* is one run of a client's program. The `Product` is the model's interpreter together with the
+//! monitors of its properties. An event is *enabled* if the model allows it in the current state, and to *fire* it is to execute it. A
+//! thread's `rests` are its yield points, at which one step ends and the next begins.
 
 use std::cell::OnceCell;
 
@@ -13,12 +18,13 @@ pub(super) struct Executor<'a> {
     pub(super) model: &'a Model,
     pub(super) product: Product,
     pub(super) plan: &'a Plan,
+    /// The current state of the model and of its monitors.
     pub(super) node: ProductState,
-    /// The events of `node`. Listing them executes each.
+    /// The enabled events of `node`. They are cached, because listing them executes each event.
     pub(super) enabled: OnceCell<Vec<Event>>,
     pub(super) tick: u64,
     pub(super) rounds_done: Vec<u16>,
-    /// Indexed like `Plan::happens`.
+    /// For each entry of `Plan::happens`, whether it has fired.
     pub(super) fired: Vec<bool>,
     /// Events that were enabled in this tick, to suggest if a scheduled one is not.
     pub(super) alternatives: Vec<String>,
@@ -35,8 +41,9 @@ impl Executor<'_> {
         self.model.program.clients[client].threads.start
     }
 
-    /// What is paused to pause a client. That is its node if the model allows nothing else, or if the plan stops all
-    /// clients there.
+    /// Chooses what to pause in order to pause a client: the client alone, or its whole machine (its node). A pause that is already in
+    /// effect is kept. Otherwise the machine is chosen if the model does not allow pausing the client alone, or if the plan stops all
+    /// clients on that machine and the model allows pausing it.
     pub(super) fn pause_target(&self, client: ClientId) -> PauseTarget {
         let program = &self.model.program;
         let targets @ [node, alone] = program.pauses_of_client(client);
@@ -86,6 +93,7 @@ impl Executor<'_> {
         own.any(|(_, messages)| messages.iter().any(|message| message.is_awaited))
     }
 
+    /// Returns the label of the first step of a client's program.
     pub(super) fn label_after_arrival(&self, client: ClientId) -> String {
         let program = &self.model.program;
         let mut yield_points = program.thread_code(self.thread_of(client)).rests.iter();
@@ -157,6 +165,7 @@ impl Executor<'_> {
                 Err(_) => self.has_failed = true,
             }
         }
+        // `Rests` is observed when a thread that asks for the lock has stopped or is at `wait any`. That ends its client's round.
         let yielded_at = |seen: &Observation| match seen {
             Observation::Rests(client) => Some(*client),
             _ => None,

@@ -1,4 +1,7 @@
 //! The parsed form of a schedule, and the action that it prescribes for each client at each tick.
+//!
+//! A *schedule* is a file that fixes one execution of a model, for `fencepost run`. A *tick* is the unit of time, and a *timed* model
+//! uses real durations instead. A *round* is one run of a client's program.
 
 use fencepost_language::program::ClientId;
 
@@ -40,7 +43,7 @@ impl ScheduledEvent {
     }
 }
 
-/// Prefix match that ends at a word boundary.
+/// Whether `sentence` begins with `what`, and a word ends there.
 pub(super) fn matches_description(sentence: &str, what: &str) -> bool {
     let rest = sentence.strip_prefix(what);
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with([' ', ',', ':', ';']))
@@ -86,6 +89,7 @@ pub struct ScheduledStep {
     pub step: String,
 }
 
+/// What the schedule prescribes for one client in one tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Intent {
     /// The client has not arrived, or has finished.

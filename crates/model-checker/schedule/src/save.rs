@@ -1,4 +1,8 @@
 //! Writes a counterexample as a schedule file, which `run` can replay. The file lists the counterexample's steps under the key `path`.
+//!
+//! A counterexample to a liveness property ends in steps that repeat forever, which are listed under the key `loop`. A *trace* is the
+//! replayed counterexample. A `Walk` executes the model alongside the trace, and gives the name under which `run` will find each
+//! event. *Lockstep* is the assumption that each thread takes one step per tick.
 
 use std::fmt::Write as _;
 use std::ops::Range;
@@ -92,8 +96,11 @@ fn list(
     for position in positions.clone() {
         let step = &trace.steps[position];
         let next = trace.steps[..positions.end].get(position + 1);
+        // An event that takes no time is listed by its name. A delay gets an entry only if it repeats a round, if it ends the list, or
+        // if another delay follows it in a model with real durations.
         let name = match step.event.duration() {
             0 => {
+                // Each choice is an enabled event and its name.
                 let choice = walk.choices().find(|it| it.0 == step.event);
                 Some(
                     choice

@@ -1,4 +1,8 @@
 //! Parses a client's `steps` list. Ticks must be strictly increasing.
+//!
+//! The list belongs to a schedule, which is a file that fixes one execution of a model. An entry such as `"16 write"` has a time and a
+//! step. The step is either a *label* in the client's code or a description from a timeline. The *short form* is a model that has
+//! settings instead of code, and whose labels are therefore fixed.
 
 use fencepost_document::fields::Field;
 use fencepost_document::node::Node;
@@ -60,8 +64,8 @@ fn read(node: &Node, program: &Program, client: ClientId) -> Result<ScheduledSte
 fn step(name: &str, node: &Node, program: &Program, client: ClientId) -> Result<String, SpecError> {
     let has_label = |client| labels(program, client).iter().any(|label| label == name);
     let mut clients = program.clients.keys();
-    // Labels have no spaces, so text with one is a description, which execution validates.
-    // Execution also reports a known label that this client lacks, with its tick.
+    // Labels have no spaces, so a name with a space is a description, which is validated when the schedule runs. A known label that
+    // this client does not have is also reported then, together with its tick.
     if name.contains(' ') || SHORT_FORM_STEPS.contains(&name) || clients.any(has_label) {
         return Ok(name.to_string());
     }

@@ -26,12 +26,12 @@ pub(super) const GRACE: Duration = Duration::from_secs(1);
 /// the loops and for the confirmation. The command must still end within two seconds.
 const GRACE_AFTER_INTERRUPT: Duration = Duration::from_millis(400);
 
-/// Rebuilding counterexamples may also exceed a timeout by this fraction of it.
+/// Rebuilding counterexamples may also exceed a timeout by the timeout divided by this number.
 const OVERRUN: u32 = 10;
 
 thread_local! {
     static CURRENT: RefCell<Option<Deadline>> = const { RefCell::new(None) };
-    /// The limit at which the work would have unwound.
+    /// In a build that cannot unwind, the limit at which the work would have been cancelled.
     static PENDING: Cell<Option<Limit>> = const { Cell::new(None) };
 }
 
@@ -150,7 +150,7 @@ pub(super) fn report(progress: crate::Progress, checks_memory: bool) {
     }
 }
 
-/// Enforces the limit on states for work that stores few, but costs as much as `states` would.
+/// Enforces the limit on states for work that stores few states, but costs as much as `states` states would.
 pub(super) fn charge(states: usize) {
     cancel_if(|deadline| {
         deadline

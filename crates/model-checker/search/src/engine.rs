@@ -1,4 +1,14 @@
 //! The [`Engine`] trait: one search of one program, which yields [`Findings`] or a reason to restart.
+//!
+//! The *driver* decides which searches to run, and describes each search as a `Pass`. A *safety* property is violated by a finite path.
+//! A *liveness* property is violated by a *lasso*, which is a path that ends in a loop. A *monitor* is the extra state with which a
+//! search watches a property. States are visited in the order of their *cost*: first the number of faults, and then the number of
+//! steps.
+//!
+//! To keep the states few, a search makes optimistic assumptions, and is *restarted* without an assumption that turns out to be false.
+//! For example, it assumes that each *promise* (one server's commitment that a client has the lock) equals its *grant* (the period in
+//! which the client has the lock). It also stores only the order (the *ranks*) of counters. A *timed* program has real durations, and
+//! is searched with *zones*, which are sets of timer values.
 
 use std::sync::Arc;
 
@@ -40,7 +50,8 @@ pub struct Pass {
     pub turn: Option<Turn>,
     /// The search of an earlier pass over the same program, if the engine has kept it.
     pub continuation: Continuation,
-    /// If one of these properties is violated, and the states have doubled since, this many are enough.
+    /// A set of properties and a number of states. If one of these properties is violated, and the states have doubled since, the
+    /// search may end once it has this number of states.
     pub urgent: (CheckSet, usize),
     /// Whether a violated liveness property gets its lasso. Otherwise it may stay [open](Findings::open).
     pub builds_lassos: bool,
@@ -75,7 +86,8 @@ impl Pass {
             builds_paths: true,
             derives_promises: true,
             renames_clients: true,
-            // The compiled model does not record which of several values a snapshot is of.
+            // A snapshot is a client's copy of a value that it has read. The compiled model does not record which of several values a
+            // snapshot was read from, so such a program needs the interpreter.
             is_interpreted: task.program.timing.is_none() && task.program.has_ambiguous_snapshots(),
             hints: Hints::default(),
             reason: "first search",
@@ -101,7 +113,7 @@ impl Pass {
         self.asked.filter(CheckId::is_liveness)
     }
 
-    /// Runs a search and lists it.
+    /// Runs a search, and records its work in the meter.
     pub(crate) fn metered<E>(
         &self,
         search: impl FnOnce(&Pass) -> Result<Findings, E>,

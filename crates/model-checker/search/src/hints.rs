@@ -1,5 +1,11 @@
 //! Optional input that a caller gives to a search in addition to its task, such as a counterexample to try first. A hint can
 //! never produce a proof.
+//!
+//! A *timed* program has real durations instead of ticks. It is searched as an *automaton*, whose *locations* are states without their
+//! timer values, and a *zone* is a set of timer values. To *accelerate* a loop is to take many of its rounds in one step. A *level* is
+//! the set of states that need the same number of faults and steps. In *lockstep*, each thread takes exactly one step per tick. An
+//! execution *exercises* a property if it reaches the situation that the property is about, and without such an execution a proof
+//! is *vacuous*.
 
 use std::fmt;
 use std::panic::RefUnwindSafe;
@@ -33,12 +39,12 @@ pub struct Hints {
     /// Whether the limit on states waits for the end of a level, so that any number of processes
     /// stop at the same point.
     pub finishes_levels: bool,
-    /// Whether comparisons of zones count against the limit on states, for work that has no other.
+    /// Whether comparisons of zones count against the limit on states. This is for searches that have no other limit.
     pub counts_comparisons: bool,
     /// Whether locations whose zones have grown are explored after the new ones, the oldest first. That can save most
     /// expansions, but may find another counterexample.
     pub revisits_last: bool,
-    /// Is told of violations of safety while the search goes on.
+    /// The callback that is told about violations of safety while the search goes on.
     pub observer: Option<Observer>,
     /// Where each search is listed.
     pub meter: Meter,
@@ -47,7 +53,7 @@ pub struct Hints {
 /// A zone takes about as long as this many states.
 pub const STATES_PER_ZONE: usize = 20;
 
-/// The states for all that follows a violation, if [one is enough](Demand::decisive) for a report.
+/// The number of states for all searches after a violation, if [one violation is enough](Demand::decisive) for a report.
 pub const AFTER_FAILURE: usize = 1 << 19;
 
 /// The states of each search for an [optional](Demand::optional) property that a bound has made unprovable.
@@ -89,9 +95,9 @@ impl fmt::Debug for Observer {
 /// The lengths of a pause that a caller is interested in.
 #[derive(Clone, Copy, Debug)]
 pub struct PauseRange {
-    /// The longest one.
+    /// The longest length.
     pub longest: Nanos,
-    /// The others are multiples of this.
+    /// The other lengths are multiples of this length.
     pub resolution: Nanos,
 }
 
@@ -111,7 +117,7 @@ pub struct LongestPause {
 pub struct Sketch {
     /// The property that it violates.
     pub property: Property,
-    /// Some events end a timer of their monitors.
+    /// The properties of the search that found the events. They are needed because some events end a timer of their monitors.
     pub(crate) asked: CheckSet,
     pub(crate) origin: Origin,
     pub(crate) is_from_large_search: bool,
@@ -133,7 +139,7 @@ pub(crate) struct Outline(pub(crate) Vec<Entry>);
 #[derive(Clone, Debug)]
 pub(crate) struct Entry {
     pub(crate) event: Event,
-    /// The hash of the code that it must run. That tells a grant from a refusal, or a reply from a timeout.
+    /// The hash of the code that the event must run. The hash distinguishes a grant from a refusal, or a reply from a timeout.
     pub(crate) code: Option<u64>,
 }
 

@@ -3,6 +3,12 @@
 //! A lasso is a stem followed by a cycle that meets an [`AcceptanceCondition`]. In a finite graph
 //! one exists exactly if a strongly connected component (Kosaraju's algorithm) of the allowed
 //! transitions meets every condition. stateright's `eventually` ignores cycles, and is not used.
+//!
+//! A *liveness* property says that something good eventually happens, so its counterexample is an endless execution. The *stem* is the
+//! path from the initial state to the cycle, which then repeats forever. *Marks* are bits that describe a transition, such as "time
+//! passes", and *facts* are bits that describe a state. The cycle must have a mark from each mask in `condition.each`. For each pair in
+//! `condition.fair`, it must have a transition with one of the pair's marks or a state with one of its facts. The *cheapest* path has
+//! the fewest faults, and then the fewest steps.
 
 use std::collections::{HashMap, HashSet};
 
@@ -106,9 +112,11 @@ fn close_cycle(
     for edge in inside {
         leaving.entry(edge.from).or_default().push(edge);
     }
+    // The search runs on pairs of a state and the bit set of the conditions met so far. `all` has the bit of every condition.
     let all = (1_u64 << (condition.each.len() + condition.fair.len())) - 1;
     let had = |so_far: u64, edge: &Edge| so_far | conditions_met(edge, facts, condition);
     let start = (begin.to, had(0, begin));
+    // Each successor is the index of a transition, whether it is a fault (never, on a cycle), and the resulting pair.
     let successors = |(state, so_far): &(usize, u64)| {
         let edges = leaving.get(state).into_iter().flatten();
         edges

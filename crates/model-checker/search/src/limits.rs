@@ -1,4 +1,7 @@
 //! Resource limits of a search, and its progress.
+//!
+//! The *frontier* is the set of states that have been found but not yet expanded. The *cheapest* path to a state has the fewest faults,
+//! and then the fewest steps.
 
 use std::fmt;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -46,7 +49,7 @@ pub struct ProgressHandle {
     pub waiting: AtomicUsize,
 }
 
-/// Is told each update of a [`ProgressHandle`], in a program that has no other thread to read them.
+/// A callback for each update of a [`ProgressHandle`], for a program that has no other thread to read the updates.
 pub static PROGRESS_OBSERVER: OnceLock<fn(Progress)> = OnceLock::new();
 
 impl ProgressHandle {
@@ -124,7 +127,7 @@ pub enum Limit {
 }
 
 impl Limit {
-    /// Whether a smaller search may still fit within it.
+    /// Whether this is a limit on size, within which a smaller search may still fit.
     pub(crate) fn is_size(self) -> bool {
         matches!(self, Limit::States(_) | Limit::Memory(_) | Limit::NoMemory)
     }

@@ -1,6 +1,10 @@
 //! [`Meter`]: the work of all searches of a check. It influences no verdict.
 //!
 //! Work is counted, not timed, so it is the same on every machine. `tests/work.tsv` pins it.
+//!
+//! An *engine* is a search algorithm. A search of a model in ticks counts states. A search with real durations counts *zones*, which
+//! are sets of timer values, and a search for any number of clients counts *views*, which are parts of states. A thread *leads* a
+//! search if it has called the engine.
 
 use std::cell::Cell;
 use std::ops::Add;
@@ -146,8 +150,8 @@ pub struct Meter {
 }
 
 impl Meter {
-    /// A meter whose searches are also listed here, at this position. So searches that run at the
-    /// same time keep a fixed order.
+    /// Returns a new meter whose searches are also listed in this meter, at the current position. Searches that run at the same time
+    /// therefore keep a fixed order.
     #[must_use]
     pub fn part(&self, purpose: Option<Purpose>) -> Meter {
         let part = Meter::default();
@@ -204,7 +208,7 @@ impl Meter {
         entries
     }
 
-    /// The sum of their work.
+    /// The total work of the searches so far.
     #[must_use]
     pub fn total(&self) -> Work {
         let entries = self.entries().into_iter();

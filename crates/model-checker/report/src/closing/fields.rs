@@ -1,4 +1,8 @@
-//! The fields that the closing blocks of a model and of a storage have in common.
+//! Builds the fields that the closing blocks of a model and of a storage (`--storage`) have in common.
+//!
+//! The *closing block* is the summary at the end of a report: the result, followed by labelled fields such as `Cause`, `Fix` and
+//! `Scope`. A `row` is the result of one property. A report *draws* a counterexample when it prints its timeline. The *schedule* of a
+//! counterexample is the order of its steps and faults, and a *comparison* replays that schedule in a changed model.
 
 use fencepost_check::advice::compare::Comparison;
 use fencepost_check::{CheckResult, Conclusion, PropertyResult};
@@ -11,7 +15,7 @@ use crate::hints::{accept, fix};
 use crate::scope::reach::{covered, has_bounds};
 use crate::scope::{assumptions, pace, semantic_rules};
 
-/// Gives the comparison of the counterexample that a block explains.
+/// A callback that returns the comparison for the counterexample that a block explains.
 pub(crate) trait Compare: FnOnce(&PropertyResult) -> Option<Comparison> {}
 
 impl<F: FnOnce(&PropertyResult) -> Option<Comparison>> Compare for F {}
@@ -21,7 +25,7 @@ pub(crate) fn is_explained(check: &CheckResult, verbose: bool) -> bool {
     verbose || finding::draws_by_default(check)
 }
 
-/// A block with this result, the sentences that qualify any result, and the warnings.
+/// Starts a block with this result, the sentences that qualify any result, and the number of warnings.
 pub(crate) fn opening(check: &CheckResult, result: String) -> Block {
     let own = Results::of_model(check);
     let sentences = [
@@ -56,7 +60,7 @@ pub(crate) fn fix(check: &CheckResult, verbose: bool) -> Vec<String> {
     items
 }
 
-/// What the schedule of the counterexample does with the fix, or in the variant of `--compare`.
+/// Says what happens when the schedule of the counterexample is replayed with the fix, or in the variant that `--compare` names.
 pub(crate) fn replay(check: &CheckResult, verbose: bool, compare: impl Compare) -> Option<String> {
     match finding::first_drawn(check).filter(|_| is_explained(check, verbose)) {
         Some(row) => compare(row).map(compared),
@@ -64,7 +68,7 @@ pub(crate) fn replay(check: &CheckResult, verbose: bool, compare: impl Compare) 
     }
 }
 
-/// The field `Fix` has the verdict of a fix, so only that of a variant is added.
+/// Words a comparison. The verdict is added only for a variant, because the field `Fix` already has the verdict of a fix.
 pub(crate) fn compared(comparison: Comparison) -> String {
     if comparison.is_fix {
         comparison.sentence
@@ -73,7 +77,7 @@ pub(crate) fn compared(comparison: Comparison) -> String {
     }
 }
 
-/// For a check with `--compare` that draws no counterexample.
+/// Explains why nothing is replayed, if a check with `--compare` draws no counterexample.
 fn nothing_to_compare(check: &CheckResult) -> Option<String> {
     let variant = check.plan.compare.as_deref()?;
     let mut rows = check.properties_by_weight();
@@ -88,6 +92,7 @@ fn nothing_to_compare(check: &CheckResult) -> Option<String> {
     )
 }
 
+/// Returns the items of the field `Scope`, which says what the verdicts cover and what they assume.
 pub(crate) fn scope(check: &CheckResult, verbose: bool) -> Vec<String> {
     let mut scope = Vec::new();
     let mut assumed = vec![assumptions::in_brief(check)];

@@ -1,4 +1,8 @@
 //! What the verdicts of a check say about the protected data.
+//!
+//! A *harm* is a violation that damages the data, such as a lost update. A proof is *vacuous* if the situation that the property is
+//! about never occurs. A *blind write* stores a value that does not depend on an earlier read. A *grant* is one period in which a
+//! client has the lock. A *tolerated* violation is reported, but does not fail the check. A `row` is the result of one property.
 
 use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_search::Verdict;
@@ -13,6 +17,7 @@ const HARMS: [(Property, &str); 5] = [
     (Property::StaleRead, "stale reads"),
 ];
 
+/// Returns the result of each harm that was checked, with the words for that harm.
 fn rows(check: &CheckResult) -> impl Iterator<Item = (&PropertyResult, &'static str)> {
     HARMS.into_iter().filter_map(|(property, words)| {
         Some((check.properties.get(&PropertyId::from(property))?, words))
@@ -25,7 +30,7 @@ pub(crate) fn found(check: &CheckResult) -> impl Iterator<Item = (PropertyId, &'
     violated.map(|(row, words)| (row.id, words))
 }
 
-/// "lost updates".
+/// Returns the words for a harm, such as "lost updates". For any other property, it returns the property's name.
 pub(crate) fn in_words(id: PropertyId) -> &'static str {
     let known = HARMS.into_iter().find(|(harm, _)| id == (*harm).into());
     known.map_or(id.name(), |(_, words)| words)
@@ -66,13 +71,14 @@ fn excludes(check: &CheckResult, harm: Property) -> bool {
     row.is_some_and(PropertyResult::is_evidence) && !has_blind_write(&check.plan.model.program)
 }
 
-/// What lies outside the claims of [`ruled_out`]. A blind write loses no update, and is stale only by its grant.
+/// Names what the claims of [`ruled_out`] do not cover. A blind write never counts as losing an update, and only its grant decides
+/// whether it is stale.
 pub(crate) fn unchecked(check: &CheckResult) -> Option<&'static str> {
     (!ruled_out(check).is_empty() && has_blind_write(&check.plan.model.program))
         .then_some("the order of a holder's own blind writes")
 }
 
-/// Why a property that is often tolerated fails this check, and the way out.
+/// Explains why a property that is often tolerated fails this check, and how the user can accept the violation.
 pub(crate) fn why_required(check: &CheckResult) -> impl Iterator<Item = String> {
     let (plan, model) = (&check.plan, &check.plan.model);
     let is_default = !plan.asked_by_name && model.listed_requirements().is_empty();

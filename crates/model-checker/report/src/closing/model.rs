@@ -1,4 +1,8 @@
-//! The closing block of one configuration of a model.
+//! Builds the closing block for one configuration of a model, which is the model with one variant and one set of overrides.
+//!
+//! The *closing block* is the summary at the end of a report: the result, labelled fields such as `Cause` and `Fix`, and the commands
+//! to run next. A `row` is the result of one property. A *vacuous gap* is a proof that keeps the check from passing, because the
+//! situation that its property is about never occurs. An *omission* is something that the model needs to state and does not.
 
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_output::block::{Block, Field};
@@ -28,12 +32,13 @@ pub(crate) fn block(check: &CheckResult, verbose: bool, compare: impl Compare) -
         .with(Field::Scope, fields::scope(check, verbose))
 }
 
+/// Returns the commands that the block suggests under `Next`, without duplicates.
 pub(crate) fn commands(check: &CheckResult, invocation: &Invocation, verbose: bool) -> Vec<String> {
     let mut commands = Vec::new();
     if check.model_error().is_some() {
         return commands;
     }
-    // The command has no limits, and gives all its time to this property.
+    // For the first undecided property, suggest a command that has no limits and gives all its time to that property.
     if check.conclusion() == Conclusion::Unknown
         && let Some(row) = check
             .properties_by_weight()
@@ -72,7 +77,7 @@ pub(crate) fn commands(check: &CheckResult, invocation: &Invocation, verbose: bo
     Vec::from_iter(IndexSet::<_>::from_iter(commands))
 }
 
-/// If the block `is_brief`, its result also has the fix of the tolerated violations.
+/// Words the result that opens the block. With `is_brief`, the result also names the fix for the tolerated violations.
 fn result(check: &CheckResult, is_brief: bool) -> String {
     if check.empty_check().is_some() {
         return "Nothing was checked.".to_owned();
@@ -83,7 +88,8 @@ fn result(check: &CheckResult, is_brief: bool) -> String {
     if check.conclusion() == Conclusion::Holds {
         return pass::result(check, is_brief);
     }
-    // The proofs may be about another model than the user has meant.
+    // With an omission or a vacuous gap, the proofs may be about a different model than the user meant. The result then makes no claim
+    // about the lock and the data, unless the check has failed.
     let is_claimed = check.conclusion() == Conclusion::Fails
         || check.plan.model.omissions.is_empty()
             && !check.properties().any(PropertyResult::is_vacuous_gap);
@@ -100,6 +106,7 @@ fn result(check: &CheckResult, is_brief: bool) -> String {
     }
     let mut others = Vec::from_iter(conclusion::other_failures(check));
     let failures = check.properties().filter(|row| row.status.is_failure());
+    // If the sentence about the lock and the data covers none of the failures, the first failure gets a sentence of its own.
     if !others.is_empty() && others.len() == failures.count() {
         let first = others.remove(0);
         sentences.push(match first.id.built_in() {

@@ -1,4 +1,9 @@
 //! What a check says about its lock, whatever the model file expects: "LOST UPDATES with 1 pause".
+//!
+//! A `row` is the result of one property. A *harm* is a violation that damages the data, such as a lost update. A *defect* is a verdict
+//! that would fail a check of this configuration alone, even if the model file expects that verdict. A proof is *vacuous* if the
+//! situation that its property is about never occurs. A *goal* is a property that asks whether a situation can be reached, so a proof
+//! that the situation is unreachable is bad news.
 
 use fencepost_check::plan::faults;
 use fencepost_check::{CheckResult, PropertyResult};
@@ -53,7 +58,7 @@ pub struct VariantOutcome<'a> {
     pub tone: Tone,
     /// "LOST UPDATES with 1 pause", "safe without faults", "violates stuck-lock with 1 crash".
     pub text: String,
-    /// The other verdicts that are no proofs, as in "also violated: stale-overwrite". May be empty.
+    /// The other verdicts that are not proofs, as in "also violated: stale-overwrite". The text may be empty.
     pub others: String,
     /// The variant's own summary, if this check has confirmed the verdicts that it was written for.
     pub summary: Option<&'a str>,
@@ -101,8 +106,8 @@ pub(crate) fn confirmed_summary(check: &CheckResult) -> Option<&str> {
     plan.variant_summary.as_deref().filter(|_| is_confirmed)
 }
 
-/// What a single line must add to [`VariantOutcome::text`]: every verdict but a proof or a further
-/// violation, and what a defect spares even with pauses.
+/// Returns what a one-line result must add to [`VariantOutcome::text`]. The remarks name every verdict that is neither a proof nor a
+/// further violation. If the model has pauses, they also say which harms cannot happen in spite of the defect.
 pub(crate) fn remarks(check: &CheckResult) -> Vec<String> {
     let Some(worst) = worst_row(check) else {
         return other_verdicts(check, None);
@@ -139,7 +144,7 @@ pub(crate) fn worst_row(check: &CheckResult) -> Option<&PropertyResult> {
     harm.or_else(|| check.properties_by_weight().find(|it| it.is_defect()))
 }
 
-/// "Safe" is only said of data, and only if every harm is ruled out.
+/// Words the outcome of a check without a defect. The plain word "safe" is used only for data, and only if every harm is ruled out.
 fn sound(check: &CheckResult) -> String {
     if check.data_claim().rules_out_every_harm() {
         return "safe".to_owned();
@@ -209,7 +214,7 @@ fn other_verdicts(check: &CheckResult, worst: Option<&PropertyResult>) -> Vec<St
     })
 }
 
-/// "unknown", "unreachable" or "vacuous".
+/// Returns "unknown", "unreachable" or "vacuous" if one of these words describes the verdict.
 fn lack_of_proof(row: &PropertyResult) -> Option<&'static str> {
     if is_unknown(row) || row.verdict.is_proof() && row.info().is_goal() {
         return Some(row.word());

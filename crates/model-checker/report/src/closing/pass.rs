@@ -1,4 +1,7 @@
 //! Words the result of a passing configuration: what cannot happen, what still can happen, and why the check passes anyway.
+//!
+//! A *configuration* is a model with one variant and one set of overrides, and a `row` is the result of one property. A *harm* is a
+//! violation that damages the data. A *tolerated* violation does not fail the check, because it is accepted, harmless or not required.
 
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status, can_try_faults, is_harm};
 use fencepost_document::duration;
@@ -29,6 +32,7 @@ pub(crate) fn result(check: &CheckResult, with_fix: bool) -> String {
     sentences.extend(
         tolerated(check)
             .into_iter()
+            // Only one violation is explained: the lost update if there is any, and otherwise the first in the list.
             .min_by_key(|row| row.id != Property::LostUpdate.into())
             .and_then(|row| why_it_passes(check, row)),
     );
@@ -48,7 +52,7 @@ pub(crate) fn result(check: &CheckResult, with_fix: bool) -> String {
     sentences.join(" ")
 }
 
-/// "faults" or "pauses", if the check passes without any.
+/// Returns "faults" if the check passes but enables no faults, and "pauses" if it passes but enables no pauses.
 pub(crate) fn untried(check: &CheckResult) -> Option<&'static str> {
     if check.passes_without_faults() {
         return Some("faults");
@@ -65,7 +69,7 @@ pub(crate) fn untried_in_all<'a>(
         .reduce(|one, other| if one == other { one } else { "pauses" })
 }
 
-/// What the application must do for the proofs.
+/// Lists what the user's application must do for the proofs to apply.
 pub(crate) fn conditions(check: &CheckResult) -> Option<String> {
     let described = check.plan.described();
     let all = Vec::from_iter(described.iter().filter_map(Described::instruction));
@@ -90,7 +94,7 @@ fn proved(check: &CheckResult) -> String {
     conclusion::lock_and_data(check).unwrap_or_else(|| "no required property fails".to_owned())
 }
 
-/// The violations that get a sentence.
+/// Returns the tolerated violations that the result mentions.
 fn tolerated(check: &CheckResult) -> Vec<&PropertyResult> {
     let is_harm = |row: &PropertyResult| harm::found(check).any(|(id, _)| id == row.id);
     let rows = check.properties_by_weight();
@@ -169,7 +173,7 @@ fn why_it_passes(check: &CheckResult, row: &PropertyResult) -> Option<String> {
     ))
 }
 
-/// The commands that ask more of a passing configuration.
+/// Suggests stricter checks of a passing configuration: commands that require a tolerated property, or that add faults.
 pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Vec<String> {
     let plan = &check.plan;
     let show = |row: &PropertyResult| invocation.recheck(&row.plan, row.id);
@@ -191,7 +195,7 @@ pub(crate) fn commands(check: &CheckResult, invocation: &Invocation) -> Vec<Stri
     commands
 }
 
-/// Whether `margin` can tell how long a pause may last in real time. It has no `--accept`.
+/// Whether the command `margin` can find out how long a pause may last in real time. That command has no option `--accept`.
 fn has_pause_margin(check: &CheckResult) -> bool {
     let (plan, program) = (&check.plan, &check.plan.model.program);
     let accepts =

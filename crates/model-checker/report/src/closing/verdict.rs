@@ -1,4 +1,8 @@
 //! Short descriptions of verdicts, shared by the text, JUnit and GitHub reports.
+//!
+//! A *verdict* is what the search found out about a property, and a `row` is the result of one property. A proof is *vacuous* if the
+//! situation that the property is about never occurs, and a *vacuous gap* is such a proof that keeps the check from passing. A *cutoff*
+//! is a reason why the search left out some executions, which prevents a proof.
 
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_search::{Undecided, Verdict};
@@ -18,7 +22,7 @@ pub(crate) const VERDICTS: [(&str, char); 7] = [
     ("unknown", '?'),
 ];
 
-/// Includes the reason for a failure. Has no full stop.
+/// Words a verdict as a sentence without a full stop. The sentence includes the reason for a failure.
 pub fn sentence(row: &PropertyResult) -> String {
     let name = row.name();
 
@@ -50,7 +54,7 @@ pub fn sentence(row: &PropertyResult) -> String {
     }
 }
 
-/// A vacuous proof, or a verdict that a guard leaves unknown, with its reason.
+/// Words a verdict with its reason, if the verdict is a vacuous proof or is unknown because a safeguard prevents the proof.
 pub(crate) fn qualified(row: &PropertyResult) -> Option<String> {
     match row.verdict {
         Verdict::Unknown(_) => Some(format!("unknown because {}", annotations::obstacle(row)?)),
@@ -115,7 +119,7 @@ pub(crate) fn is_among_stopped(check: &CheckResult, row: &PropertyResult) -> boo
     is_stopped(row) && check.properties().filter(|it| is_stopped(it)).count() > 2
 }
 
-/// "stopped before 12 properties had a verdict", for those of [`is_among_stopped`].
+/// Counts the properties that [`is_among_stopped`] selects, as in "stopped before 12 properties had a verdict".
 pub(crate) fn stopped(check: &CheckResult) -> Option<String> {
     let count = check
         .properties()

@@ -1,4 +1,8 @@
 //! Words and locates the warnings of a check.
+//!
+//! There are two kinds of warning. A warning about *code* comes from loading the model. A *lone refusal* means that the store rejects a
+//! valid write (`false-rejection`) even with only one client and no fault. An *origin* names the file or the command-line option that a
+//! piece of the model comes from.
 
 use fencepost_check::plan::arguments;
 use fencepost_check::{CheckResult, Warning};
@@ -11,7 +15,7 @@ use indexmap::IndexSet;
 use crate::options::ReportOptions;
 use crate::{Results, job};
 
-/// The cause and the fix, without a full stop.
+/// Returns the text of a warning, with its cause and its fix, and without a full stop.
 pub(crate) fn message(warning: Warning<'_>) -> String {
     match warning {
         Warning::Code(it) => it.message.clone(),
@@ -29,7 +33,7 @@ pub(crate) fn message(warning: Warning<'_>) -> String {
     }
 }
 
-/// The file, line and column: of the code, or else of the expectation, or else of the variant.
+/// Returns the file, line and column of a warning. They point to the code, or else to the expected verdict, or else to the variant.
 pub(crate) fn place(warning: Warning<'_>) -> (&str, usize, usize) {
     let (plan, place) = match warning {
         Warning::Code(it) => return (&it.origin, it.line, it.column),
@@ -52,7 +56,7 @@ pub(crate) fn located(warning: Warning<'_>) -> String {
     format!("{origin}:{line}: {}", message(warning))
 }
 
-/// The warnings of these checks. One about code that several variants share comes only once.
+/// Returns the warnings of these checks. A warning about code that several variants share is listed only once.
 pub(crate) fn distinct<'a>(
     checks: impl IntoIterator<Item = &'a CheckResult>,
 ) -> Vec<(&'a CheckResult, Warning<'a>)> {
@@ -73,7 +77,7 @@ fn count(results: Results<'_>) -> usize {
     distinct(results.models).len() + job::warning::distinct(results.jobs).len()
 }
 
-/// The result of checks that fail by their warnings.
+/// Words the result of checks that fail only because of `--deny-warnings`.
 pub(crate) fn denied(results: Results<'_>) -> String {
     format!(
         "--deny-warnings fails on {}.",
@@ -100,7 +104,7 @@ pub fn about_code(checks: &[&CheckResult], options: &ReportOptions) -> String {
     distinct.into_iter().collect()
 }
 
-/// The other warnings and the notes of a check.
+/// Formats the notes about rounded values, followed by the warning about a lone refusal.
 pub(crate) fn section(check: &CheckResult, options: &ReportOptions) -> String {
     let mut text = String::new();
     for rounded in check.plan.model.rounded() {

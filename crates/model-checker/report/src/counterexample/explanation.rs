@@ -1,4 +1,8 @@
-//! A trace's explanation, with the source location of a user property's condition or of a missing annotation.
+//! Explains a counterexample in words, and adds the source location of a user property's condition or of a missing annotation.
+//!
+//! A *trace* is the replayed sequence of steps of a counterexample, and a `row` is the result of one property. An explanation has
+//! a *cause*, which says what went wrong, and *notes* with further advice. An *annotation* is a keyword, such as `want`, with which a
+//! model states what a client intends. A *symptom* is a known defect of a design that the trace shows.
 
 use fencepost_check::PropertyResult;
 use fencepost_loader::Model;
@@ -15,7 +19,7 @@ use crate::hints::annotations::advice;
 pub(crate) fn view<'a>(model: &'a Model, file: &'a str, verbose: bool) -> View<'a> {
     View {
         sources: &model.sources,
-        // With a storage, the user has not seen the lines.
+        // With `--storage`, the lines are generated and the user has not seen them, so only `--verbose` refers to them.
         file: if verbose || model.storage.is_none() {
             file
         } else {
@@ -29,7 +33,7 @@ fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanatio
     let mut explanation = Explanation::of(trace, property, view(model, file, false));
     explanation.notes.extend(match condition(model, trace) {
         Some((file, line, _)) => Some(format!("The condition is at {}:{line}.", printable(file))),
-        // No annotation mends a deadlock.
+        // An annotation cannot fix a deadlock, so none is suggested.
         None if explanation.symptoms.contains(&Symptom::Deadlock) => None,
         None => advice(model, trace, property).map(|it| format!("{it}.")),
     });
@@ -119,7 +123,7 @@ pub(crate) fn excerpt(row: &PropertyResult, trace: &Trace) -> String {
     text
 }
 
-/// What the cause leaves out, as a paragraph after a blank line, or nothing.
+/// Formats the notes as a paragraph after a blank line. The result is empty if there are no notes.
 pub(crate) fn notes(row: &PropertyResult, trace: &Trace) -> String {
     match &of_row(row, trace).notes[..] {
         [] => String::new(),

@@ -1,4 +1,7 @@
 //! Unique, path-safe names for counterexamples, used as file stems and HTML ids.
+//!
+//! A *stem* is a file name without its extension. A *configuration* is a model with one variant and one set of overrides. Checks of
+//! jobs (`--job`) have their own type of property, `Harm`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -58,7 +61,7 @@ impl Names {
     }
 }
 
-/// The stems of each check of jobs, and those of each check of a model.
+/// Returns the stems for each check of jobs, and then the stems for each check of a model, in the order of the checks.
 pub(crate) fn stems(results: Results<'_>) -> (Vec<JobStems>, Vec<Stems>) {
     let mut names = Names::new(results.len());
     let of_jobs = results
@@ -105,7 +108,7 @@ fn path_safe(name: &str) -> String {
     name.chars().take(MAX_NAME_LENGTH).map(kept).collect()
 }
 
-/// Ignores case, as some file systems do.
+/// Reserves and returns `word`, with a number appended if it is already taken. The comparison ignores case, as some file systems do.
 fn unique(taken: &mut BTreeSet<String>, word: &str) -> String {
     let numbered = (2..).map(|number: u32| format!("{word}-{number}"));
     let mut free = std::iter::once(word.to_string())

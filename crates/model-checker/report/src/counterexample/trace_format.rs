@@ -78,7 +78,7 @@ impl TraceFormat {
     }
 }
 
-/// HTML shows the whole check; the other formats show only this counterexample.
+/// Renders a replayed counterexample in a format. HTML shows the whole check, and the other formats show only this counterexample.
 pub fn draw(
     format: TraceFormat,
     case: &Replayed<'_>,

@@ -55,7 +55,7 @@ pub fn everything<'a>(
         .chain(formats.flat_map(move |format| counterexamples(format, results, invocation)))
 }
 
-/// One file per counterexample, named after its property. HTML gives a single file.
+/// Renders one file per counterexample, named after its property. For HTML, the result is a single page.
 ///
 /// # Errors
 /// If JSON serialisation fails.

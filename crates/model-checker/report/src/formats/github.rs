@@ -1,4 +1,9 @@
 //! The GitHub Actions annotations of a check, each placed at the relevant line of the model file.
+//!
+//! An *annotation* is a line of output that GitHub shows as an error, a warning or a notice beside a file. A `row` is the result of one
+//! property, and a `Place` is a file, a line and a column. A *harm* is a violation that damages the data, and a *tolerated* harm does
+//! not fail the check. An *omission* is something that the model needs to state and does not. A *vacuous gap* is a proof that keeps the
+//! check from passing, because the situation that its property is about never occurs.
 
 use std::path::Path;
 
@@ -69,6 +74,7 @@ pub fn report(results: Results<'_>, base: &Path, invocation: &Invocation) -> Str
         .collect()
 }
 
+/// Returns a notice if every variant passes, but only because the model file expects it to damage the data.
 fn harm_in_every_variant(
     variants: &[CheckResult],
     base: &Path,
@@ -78,6 +84,7 @@ fn harm_in_every_variant(
         let is_as_expected = it.conclusion() == Conclusion::Holds;
         harm::unwanted(it).next().filter(|_| is_as_expected)
     };
+    // Each entry is a violated property and the words for it, such as "lost updates".
     let harms: IndexSet<_> = variants.iter().map(expected_harm).collect::<Option<_>>()?;
     let (plan, row) = (&variants[0].plan, &variants[0].properties[&harms[0].0]);
     let message = format!(
@@ -163,7 +170,8 @@ fn of_row<'a>(
     block.annotation(title, place, notes.trim_start_matches('\n'))
 }
 
-/// The unmet expectation or the violated condition, and the code of the violating step. Without these, the variant.
+/// Returns the places to annotate: the unmet expectation or the violated condition, and the code of the violating step. If there is no
+/// such place, it returns the place of the variant.
 fn places(row: &PropertyResult) -> Vec<Place<'_>> {
     let (plan, trace) = (&row.plan, row.trace());
     let step = || violating_step(row, trace.as_ref()?);
@@ -186,8 +194,8 @@ fn places(row: &PropertyResult) -> Vec<Place<'_>> {
     places
 }
 
-/// The last line that runs up to the violation, or to the end of the loop. Library code and the expansion of a short
-/// form are in no file, and do not count.
+/// Finds the last line that runs up to the violation, or up to the end of the counterexample's loop. Library code and the code that is
+/// generated from a model's settings (its short form) are not in any file, so they do not count.
 fn violating_step<'a>(row: &'a PropertyResult, trace: &Trace) -> Option<Place<'a>> {
     let sources = &row.model().sources;
     let violation = trace.violation(row.check());

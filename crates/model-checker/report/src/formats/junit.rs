@@ -1,4 +1,8 @@
 //! The JUnit XML report of a check: one suite per model, one test case per configuration and property.
+//!
+//! A *configuration* is a model with one variant and one set of overrides, and a `row` is the result of one property. An *origin* names
+//! the file that a model comes from. Model errors, omissions (things that the model needs to state and does not), warnings, tolerated
+//! violations and a storage's table of faults get additional test cases.
 
 use std::path::Path;
 use std::time::Duration;
@@ -85,7 +89,7 @@ fn suite_name(name: &str, origin: &str, all: Results<'_>) -> String {
     }
 }
 
-/// CI systems would split a class name at the dot.
+/// Returns the path without its extension, because CI systems would split a class name at the dot.
 fn without_extension(origin: &str) -> String {
     let path = Path::new(path_of(origin));
     let path = path.trim_prefix(".");
@@ -165,7 +169,7 @@ fn model_error(check: &CheckResult) -> Option<Outcome> {
     }))
 }
 
-/// The time of a search is split evenly among its properties.
+/// Builds the test case of one property. The time of a search is split evenly among its properties.
 fn case(suite: &str, check: &CheckResult, row: &PropertyResult, invocation: &Invocation) -> Case {
     let share = u32::try_from(row.search.properties().count()).unwrap_or(u32::MAX);
     Case {
@@ -183,7 +187,7 @@ fn case(suite: &str, check: &CheckResult, row: &PropertyResult, invocation: &Inv
     }
 }
 
-/// The place, the model and the timeline, unless the property passes.
+/// Returns the place, the model and the timeline of a property that does not pass. For a passing property, the text is empty.
 fn evidence(row: &PropertyResult) -> String {
     let line = match row.status {
         Status::Good | Status::Finding | Status::Note => return String::new(),

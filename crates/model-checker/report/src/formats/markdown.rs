@@ -1,4 +1,7 @@
 //! The Markdown report of a check, for a job summary or a pull request.
+//!
+//! The *closing block* is the report's summary, with the result and fields such as `Cause` and `Fix`. The *answer* for a model with
+//! variants says what breaks its lock and what repairs it. A *subject* is one part of a report, such as a model or a file of jobs.
 
 use std::fmt::Write as _;
 
@@ -15,10 +18,11 @@ use crate::tables::fault_table::{TITLES, Table};
 use crate::tables::variant_table;
 use crate::{Replayed, ReportOptions, Results, Subject, job, storage};
 
-/// The answers, the closing block, the warnings, and for each model its verdicts and what does not pass.
+/// Renders the answers, the closing block and the warnings, and then each model's verdicts and the properties that do not pass.
 pub fn report(results: Results<'_>, options: &ReportOptions) -> String {
     let (checks, invocation) = (results.models, &options.invocation);
     let only = results.only_subject();
+    // The arguments of `text` ask for the whole block, without colours.
     let of_configuration =
         |check| configuration::with_commands(check, invocation, false).text(false, true);
     let block = match only {
@@ -123,7 +127,7 @@ fn tried_faults(faults: &Table<'_>) -> String {
     text
 }
 
-/// Each verdict that does not pass with its cause, and a diagram of the first counterexample.
+/// Lists each verdict that does not pass with its cause, and adds a diagram of the first counterexample.
 fn problems(check: &CheckResult, options: &ReportOptions) -> String {
     let mut text = String::new();
     if let Some(error) = check.model_error() {

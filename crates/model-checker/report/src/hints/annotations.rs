@@ -1,4 +1,13 @@
-//! Names the line at which a model lacks `want`, `under` or `indefinitely`.
+//! Gives advice on a model that is missing an annotation, and names the line at which to add the annotation.
+//!
+//! An *annotation* is a keyword that tells the checker what a client intends or believes. `want` says that the client asks for the
+//! lock. `hold` and `drop` begin and end the time in which it believes that it holds the lock. `under` says that a thread works under
+//! its client's newest *grant*, which is one period of having the lock. `indefinitely`, also called a *mark*, says that a holder may
+//! stay at a statement forever.
+//!
+//! A *cutoff* is a reason why the search left out some executions, which prevents a proof. A *witness* is the evidence for a violation
+//! that the oracle, an independent check, finds in a counterexample. A *notice* is a notification from a server to a client. A
+//! `(CodeId, Pc)` is a block of code and the index of an instruction in it, and a `LockId` after them is the lock concerned.
 
 use fencepost_check::PropertyResult;
 use fencepost_language::program::{CodeId, Instruction, LockId, Pc, Program};
@@ -16,7 +25,7 @@ use crate::hints::threads;
 
 const WAKEUP: &str = ". If a notice only wakes a thread, let an `on notice` handler set a variable, and `wait until` it is set";
 
-/// Why a guard prevents a proof, with the line to change if that is known.
+/// Explains which safeguard of the checker prevents a proof, and names the line to change if that line is known.
 pub fn obstacle(row: &PropertyResult) -> Option<String> {
     if let Some(reason) = crate::scope::clients::obstacle(row) {
         return Some(reason);
@@ -50,7 +59,7 @@ pub fn obstacle(row: &PropertyResult) -> Option<String> {
     located.or_else(|| row.obstacle().map(str::to_owned))
 }
 
-/// The lines that can cause a cutoff, if only the search knows which one does.
+/// Lists the lines that can cause a cutoff, for the cases in which only the search knows the exact line.
 fn candidates(program: &Program, cutoff: Cutoff) -> Vec<(CodeId, Pc)> {
     let lines = |is_cause: &dyn Fn(&Instruction) -> bool| -> Vec<(CodeId, Pc)> {
         let codes = program.reachable_codes().into_iter();
@@ -102,7 +111,7 @@ pub fn advice(model: &Model, trace: &Trace, property: CheckId) -> Option<String>
         .or_else(|| of_witness(model, trace, property))
 }
 
-/// For a violation that is none if threads share their holds and do not nest them.
+/// Gives advice on a violation that disappears if the threads of a client share their holds and do not nest them.
 fn shared_hold(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
     let program = &model.program;
     program.annotations.contenders.first_key_value()?;
@@ -140,6 +149,7 @@ fn shared_hold(model: &Model, trace: &Trace, property: CheckId) -> Option<String
     Some(Vec::from_iter(nests.into_iter().chain(shares)).join(". "))
 }
 
+/// Gives the advice that belongs to the kind of the violation's witness.
 fn of_witness(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
     const NO_WORK: &str = "If there is rightly nothing left to write, end the client with `stop`, or accept `work-done`";
     let program = &model.program;
@@ -159,6 +169,7 @@ fn of_witness(model: &Model, trace: &Trace, property: CheckId) -> Option<String>
     {
         return None;
     }
+    // These are the observations in the loop that a liveness counterexample repeats forever.
     let mut repeated = trace
         .loop_from
         .iter()
@@ -192,13 +203,14 @@ fn of_witness(model: &Model, trace: &Trace, property: CheckId) -> Option<String>
     }
 }
 
-/// For a lasso with a holder that no mark makes healthy, where that holder stays. Has no full stop.
+/// Gives advice on a counterexample that ends in an endless loop, in which a holder keeps the lock and no mark allows that. The advice
+/// says where the holder stays, and has no full stop.
 fn missing_mark(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
     let program = &model.program;
     let places = fencepost_trace::explanation::unmarked_holders(trace, property)
         .into_iter()
-        // A holder can also pass a mark at moments when it has no quorum. A further mark would not help, and one in a
-        // watchdog would hide the leak.
+        // A holder can also pass a mark at moments when it has no quorum, and a further mark would not help then. A mark in a watchdog
+        // (a thread that renews the lease) would hide the leaked lock.
         .filter(|(thread, pc)| {
             let code = program.threads[*thread].code;
             !program.annotations.is_marked(code, *pc)

@@ -1,10 +1,13 @@
-//! The usual repairs. `explain` prints all those of a property, and a report only those whose symptom it shows.
+//! The usual fixes for the violation of each built-in property.
+//!
+//! A *symptom* is a known defect of a design that can be recognised in a counterexample, such as a lock that never expires. `explain`
+//! prints all fixes for a property. A report prints only the fixes whose symptom its counterexample shows.
 
 use fencepost_trace::explanation::Symptom;
 
 struct Repair {
     properties: &'static [&'static str],
-    /// `None` if no execution shows that the design lacks this repair.
+    /// The symptom that calls for this repair, or `None` if an execution cannot show that the design needs it.
     symptom: Option<Symptom>,
     text: &'static str,
 }
@@ -180,7 +183,7 @@ pub fn usual(property: &str) -> String {
 
 /// The repairs of a property for the symptoms of its counterexample. May be empty.
 pub(crate) fn of_symptoms(property: &str, symptoms: &[Symptom]) -> String {
-    // With leases, a deadlock can lead to any violation.
+    // With leases, a deadlock can lead to any violation, so its repair applies to every property.
     if symptoms.contains(&Symptom::OppositeOrder) {
         return ONE_ORDER.to_owned();
     }

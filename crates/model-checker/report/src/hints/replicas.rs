@@ -1,4 +1,9 @@
-//! What to write if a counterexample on several servers may only show how the model describes replication.
+//! Gives advice on a counterexample with several servers that may be caused only by the way in which the model describes replication.
+//!
+//! A *replica* is one server's copy of a value. A *witness* is the evidence for a violation that the oracle, an independent check,
+//! finds in the counterexample. Its `Action` is a write: `issued` is the index of the step that sent the write, and `step` is the index
+//! of the step that executed it. A *snapshot* is a client's copy of a value that it has read. A `(CodeId, Pc)` is a block of code and
+//! the index of an instruction in it.
 
 use fencepost_language::program::{CodeId, DataId, Instruction, Pc, Program, Type};
 use fencepost_loader::Model;
@@ -8,7 +13,7 @@ use fencepost_trace::Trace;
 
 use crate::hints::evidence::statement;
 
-/// Has no full stop.
+/// Returns the advice for this witness, without a full stop.
 pub(crate) fn advice(model: &Model, trace: &Trace, witness: &Witness) -> Option<String> {
     let program = &model.program;
     match witness {
@@ -36,7 +41,7 @@ pub(crate) fn advice(model: &Model, trace: &Trace, witness: &Witness) -> Option<
     }
 }
 
-/// For a lost write whose client has also written another replica, in another call.
+/// Gives advice on a lost write whose client has also written another replica, in another call.
 fn split_write(model: &Model, trace: &Trace, data: DataId, missed: &Action) -> Option<String> {
     let program = &model.program;
     let replicas = program.replicas(data);
@@ -75,7 +80,7 @@ fn split_write(model: &Model, trace: &Trace, data: DataId, missed: &Action) -> O
     ))
 }
 
-/// For a refusal by one of several servers.
+/// Gives advice on a write that one of several servers has rejected, perhaps only to redirect the client.
 fn redirection(model: &Model, trace: &Trace, data: DataId, write: &Action) -> Option<String> {
     let program = &model.program;
     let service = &program.services[program.data[data].service];

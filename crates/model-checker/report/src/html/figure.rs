@@ -1,6 +1,9 @@
-//! A strip and a sequence diagram for a page: each row links to its step, and the diagram can be saved.
+//! Builds the figure of an execution for an HTML page: a sequence diagram, and optionally an overview (the *strip*) above it.
 //!
-//! Text in SVG does not wrap, so a figure has a wide and a narrow layout, of which the style sheet shows one.
+//! Each row of the diagram links to its step, and the diagram can be saved. A *position* is the index of a step in the trace. The page
+//! can show several positions as one step.
+//!
+//! Text in SVG does not wrap, so a figure has a wide and a narrow layout, and the style sheet shows the layout that fits.
 
 use std::fmt::Write as _;
 use std::ops::Range;
@@ -21,7 +24,7 @@ const MIN_SCALE: f64 = 0.87;
 pub struct Steps<'a> {
     /// The positions in the trace that the page shows as one step.
     pub ranges: &'a [Range<usize>],
-    /// The address of the state after so many of them.
+    /// Returns the address of the state after the given number of these steps.
     pub link: &'a dyn Fn(usize) -> String,
 }
 
@@ -29,7 +32,7 @@ impl Steps<'_> {
     /// The attributes of a link to the step at this position. `panels.js` finds the selected step by `data-step`.
     pub(super) fn attributes(&self, position: usize) -> String {
         let taken = self.ranges.partition_point(|it| it.start <= position);
-        // In the Explorer, each link holds the whole path.
+        // In the Explorer, each link holds the whole path, so the links can use much memory.
         fencepost_memory::checkpoint();
         let link = markup(&(self.link)(taken));
         format!("href=\"{link}\" data-step=\"{taken}\"")
@@ -156,6 +159,7 @@ impl Layout {
 
     /// Steps that share a row share a link, which leads to the last of them.
     fn rows(&self, steps: &Steps<'_>) -> String {
+        // Each place has the step's number on the page, the end of its range of positions, and the top and bottom of its row.
         let places = (1..).zip(steps.ranges);
         let places = places
             .filter_map(|(taken, it)| Some((taken, it.end, self.diagram.y_range(it.clone())?)));

@@ -1,4 +1,8 @@
 //! What every page opens with: the name of the model, the closing block with the verdict, cause and fix, and the table of faults.
+//!
+//! The *closing block* is the summary that ends a text report. A *configuration* is a model with one variant and one set of overrides.
+//! A *comparison* replays a counterexample's steps with the fix or in another variant. An `Answer` sums up the variants of one model:
+//! it says what breaks the lock and what repairs it.
 
 use std::fmt::Write as _;
 use std::slice;
@@ -175,7 +179,7 @@ fn fields(block: &Block, answer: Option<&Answer>) -> String {
         );
         html.extend(answer.details().map(|it| format!("<dd>{}</dd>", prose(it))));
     }
-    // The answer names one fix.
+    // The answer already names one fix, so the full list of fixes is collapsed.
     let fixes = block.items(Field::Fix);
     let folds_fixes = answer.is_some() && !fixes.is_empty();
     let _ = write!(

@@ -1,4 +1,7 @@
 //! The JSON data with which `page.js` steps through a counterexample.
+//!
+//! A *move* is what one click advances by. It covers an *episode*, which is a range of steps of the trace. An episode is a single step,
+//! except that a wait or a repetition in a model with real durations can cover several steps. A *case* is a replayed counterexample.
 
 use std::ops::Range;
 
@@ -79,6 +82,7 @@ fn suffix(case: &Replayed<'_>, violated: CheckSet) -> String {
         .collect()
 }
 
+/// Returns the HTML labels for the properties that a step violates.
 pub(super) fn marks(case: &Replayed<'_>, violated: CheckSet) -> String {
     labels(case, violated)
         .map(|(class, text)| format!("<strong class=\"mark {class}\">{text}</strong>"))

@@ -2,6 +2,10 @@
 //!
 //! Content is rendered here, so it is readable and printable without JavaScript; `page.js` adds
 //! navigation. Text from a model is always escaped, as HTML or as JSON that the script inserts as text.
+//!
+//! A *case* is the section for one counterexample, and its *moves* are the data with which the script steps through it. The *block* is
+//! the summary in the page's header, with the result, the cause and the fix. A *comparison* replays a counterexample's steps with the
+//! fix or in another variant. The placeholder `worlds` receives the verdicts of each checked configuration.
 
 use fencepost_check::advice::compare::Comparison;
 use fencepost_check::{CheckResult, Conclusion};
@@ -49,6 +53,7 @@ pub fn render(results: Results<'_>, invocation: &Invocation) -> serde_json::Resu
     let job_cases = |are_failures| {
         of_jobs().map(move |(check, ids)| jobs::cases(check, ids, are_failures, has_own_block))
     };
+    // The failures of jobs come first, then the counterexamples of models, and last the other counterexamples of jobs.
     let mut cases = String::from_iter(job_cases(true));
     let mut moves = Vec::new();
     let mut comparison_in_block = None;
@@ -92,6 +97,7 @@ pub fn render(results: Results<'_>, invocation: &Invocation) -> serde_json::Resu
         cases = format!("<details id=\"allowed\">{ALLOWED}\n{cases}</details>");
     }
     let has_steps = !moves.is_empty();
+    // The braces move the value into a temporary, so that its memory is freed as soon as it has been converted.
     let moves = serde_json::to_string(&{ moves })?;
     fencepost_memory::reserve(2 * (cases.len() + moves.len()));
     let moves = json_in_html(&{ moves });

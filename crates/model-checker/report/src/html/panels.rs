@@ -1,6 +1,9 @@
 //! An execution as every page shows it: its drawing, and beside that the same schedule with a fix, or the code.
 //!
 //! A page needs [`STYLE`], [`BASE_STYLE`], and [`SCRIPT`] to mark a step and to save a drawing.
+//!
+//! A *schedule* is the order of the steps and faults of an execution. A *comparison* replays that schedule with the fix or in another
+//! variant. The `own` figure is the drawing of the original execution, and a dashed *frame* marks the step at which the replay differs.
 
 use std::fmt::Write as _;
 
@@ -54,6 +57,7 @@ impl Panels<'_> {
         self.with(&self.own(true), None)
     }
 
+    /// Lays out the drawing `own` beside the tabs for the replay, the code and `further`.
     pub(super) fn with(&self, own: &Figure<'_>, further: Option<Tab>) -> String {
         let code = (!self.sources.is_empty()).then(|| Tab::of_code(self.code()));
         let title = match self.violated {
@@ -71,11 +75,12 @@ impl Panels<'_> {
         )
     }
 
-    /// The drawing, for a page that shows no second one.
+    /// Returns the drawing without a frame, for a page that does not show the replay.
     pub fn figure(&self) -> Figure<'_> {
         self.own(false)
     }
 
+    /// Draws the original execution. With `is_compared`, the step at which the replay differs gets a frame.
     pub(super) fn own(&self, is_compared: bool) -> Figure<'_> {
         let comparison = self.comparison.filter(|_| is_compared);
         let frames = comparison.map(|it| frames(it, it.original_step));

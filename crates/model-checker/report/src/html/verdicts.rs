@@ -1,4 +1,6 @@
 //! The HTML section for one check: verdict table, assumptions and uncovered code.
+//!
+//! A `row` is the result of one property. Code is *uncovered*, or *never taken*, if no execution reaches it.
 
 use fencepost_check::verdict::verdict_words::legend;
 use fencepost_check::{CheckResult, PropertyResult, Status};
@@ -14,7 +16,8 @@ use crate::scope::coverage;
 use crate::scope::reach;
 use crate::tables::property_table;
 
-/// Takes the anchor of each row's counterexample from `ids`. Among several, a section is folded.
+/// Renders the section of one check. `ids` has the anchor of each row's counterexample. Unless the check `is_alone` in the report, its
+/// section is collapsed.
 pub(super) fn section(index: usize, check: &CheckResult, ids: &Stems, is_alone: bool) -> String {
     let plan = &check.plan;
     let body = of_check(check, &|row| Some(format!("#{}", ids[&row.id]))) + &never_taken(check);
@@ -45,7 +48,7 @@ pub(super) fn folded(
     )
 }
 
-/// The id of a configuration's section. No property has a full stop in its name.
+/// Returns the id of a configuration's section. The id cannot collide with that of a property, whose name never has a full stop.
 pub(super) fn anchor(index: usize) -> String {
     format!("verdicts.{}", index + 1)
 }

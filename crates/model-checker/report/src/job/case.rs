@@ -1,4 +1,8 @@
 //! [`JobCase`]: one counterexample of jobs, with its story, which is its timeline and the sentences about its cause.
+//!
+//! A *job* is a piece of code that `--job` describes in one line, and a *worker* is a process that runs it. A `Harm` is a property of
+//! jobs, such as `lost-update`. A *path* lists the index of the action that is chosen in each state. The *closing block* is the summary
+//! at the end of a report.
 
 use fencepost_check::job::JobCheck;
 use fencepost_job::Execution;
@@ -30,7 +34,7 @@ impl<'a> JobCase<'a> {
         })
     }
 
-    /// The counterexamples with the fewest faults come first, and among those the worst.
+    /// Returns all counterexamples, ordered by their number of faults. With equally many faults, the worst violation comes first.
     pub fn all(check: &'a JobCheck) -> impl Iterator<Item = JobCase<'a>> {
         check
             .assessment
@@ -70,7 +74,7 @@ impl<'a> JobCase<'a> {
         names::faults(self.story.faults)
     }
 
-    /// Every step, for a file or a log.
+    /// Draws the timeline with every step, for a file or a log.
     pub fn timeline(&self) -> String {
         timeline::in_full(&self.story, WIDTH)
     }

@@ -1,4 +1,8 @@
 //! The field `Fix` of a check of jobs: the corrected lines, what to change, and the usual pattern if no edit is enough.
+//!
+//! A *job* is a piece of code that `--job` describes in one line, and a `Design` is all the jobs of a check. An `Edit` is one change to
+//! the lines, such as adding an idempotency key, and a `Revision` is the jobs after some edits. A `Harm` is a property of jobs, such as
+//! `lost-update`. The *receiver* of a call is the external service that is called.
 
 use fencepost_check::job::JobCheck;
 use fencepost_document::wording::{joined, listed, quoted};
@@ -8,7 +12,7 @@ use indexmap::IndexSet;
 
 use super::lines::Lines;
 
-/// What to change. The field `Needs` has the conditions.
+/// Tells the user what to change for an edit. The conditions under which the change works are in the field `Needs`.
 fn instruction(edit: Edit) -> &'static str {
     match edit {
         Edit::AddKey => "Send an idempotency key.",
@@ -46,7 +50,7 @@ fn instruction(edit: Edit) -> &'static str {
     }
 }
 
-/// The names under which `explain` has the statements of the new steps.
+/// Returns the topics of `fencepost explain` that show the real statements for the steps that the fix adds.
 pub(super) fn topics(fix: &Revision) -> IndexSet<&'static str> {
     let topic = |edit: Edit| match edit {
         Edit::AddKey => Some("with-key"),
@@ -63,7 +67,7 @@ pub(super) fn topics(fix: &Revision) -> IndexSet<&'static str> {
     fix.edits().into_iter().filter_map(topic).collect()
 }
 
-/// The usual pattern against a violation that no edit ends.
+/// Describes the usual pattern against a violation that none of the edits prevents.
 fn pattern(harm: Harm, design: &Design) -> String {
     let calls = design.operations().any(Operation::is_call);
     let stores = design.other_stores();
@@ -99,6 +103,7 @@ fn pattern(harm: Harm, design: &Design) -> String {
     .to_owned()
 }
 
+/// Returns the items of the field `Fix`: the fix itself, and then the alternatives that do not need an idempotency key.
 pub(super) fn sentences(check: &JobCheck, lines: &Lines) -> Vec<Item> {
     let (design, advice) = (&check.plan.jobs.design, &check.advice);
     let failures = check.failures().into_iter().map(|violation| violation.harm);
@@ -162,7 +167,7 @@ fn newly_keyed(design: &Design, fix: &Revision) -> String {
     listed(IndexSet::<_>::from_iter(changed), "or")
 }
 
-/// The assumption of the edits about rows whose store the jobs do not state.
+/// States which things the edits assume to be in one database, if the jobs do not name the store of a row among them.
 fn one_database<'a>(fixes: impl Iterator<Item = &'a Revision>) -> Option<String> {
     let mut all = IndexSet::<_>::from_iter(fixes.flat_map(Revision::tied));
     all.sort();

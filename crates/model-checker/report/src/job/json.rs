@@ -1,4 +1,9 @@
-//! A run of the JSON report for jobs. It has the fields of a model's run, and the field `job`.
+//! Builds the entry (a *run*) of the JSON report for a check of jobs. The entry has the fields of a model's run, and the field `job`.
+//!
+//! A *job* is a piece of code that `--job` describes in one line. Fields that do not apply to jobs, such as `tick` and `leases`, have
+//! constant values. A `Harm` is a property of jobs, such as `lost-update`. A *restatement* is a more precise line that the report
+//! suggests in case the user's code is safer than the given line says. An *omission* is something that the jobs need to state and do
+//! not.
 
 use fencepost_check::job::{JobCheck, JobQuestion, JobVerdict};
 use fencepost_job_line::{Fault, Harm, Harms, Job, Revision};
@@ -107,6 +112,7 @@ fn counterexample(case: &JobCase<'_>, invocation: &Invocation) -> Value {
             "violated": violated,
         })
     });
+    // The timeline below has every step up to the violation, and omits the later steps that do not matter for it.
     let line = |line: &Line| {
         json!({
             "worker": names::worker(line.worker),

@@ -1,4 +1,8 @@
 //! The reports of `fencepost run` for a schedule of jobs.
+//!
+//! A *job* is a piece of code that `--job` describes in one line. A *schedule* is a file that fixes the order of the steps and faults,
+//! so `run` executes exactly one execution and does not search. A `Harm` is a property of jobs, such as `lost-update`, and a `Story` is
+//! the timeline and the cause of its violation.
 
 use fencepost_check::Conclusion;
 use fencepost_check::verdict::verdict_words::TOLERATED;
@@ -49,6 +53,7 @@ impl JobRun<'_> {
         ))
     }
 
+    /// Returns each property of the jobs, with its story if this execution violates it.
     fn stories(&self) -> Vec<(Harm, Option<Story>)> {
         self.jobs
             .design

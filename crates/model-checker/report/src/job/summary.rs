@@ -1,4 +1,8 @@
-//! What the closing block about several checks says about the checks of jobs.
+//! Words what the final summary of a report on several checks (its *closing block*) says about the checks of jobs.
+//!
+//! A *job* is a piece of code that `--job` describes in one line. A *variant* is a named set of settings in a file, together with the
+//! verdicts that the file expects. A `Tally` is what the summary counts for one check. An *omission* is something that the jobs need to
+//! state and do not.
 
 use fencepost_check::job::JobCheck;
 use fencepost_check::{Conclusion, Status};
@@ -42,7 +46,7 @@ pub(crate) fn expected_violations(checks: &[JobCheck]) -> Option<String> {
     })
 }
 
-/// Where a check that does not pass is, and which properties decide that.
+/// Names a check that does not pass, and the properties that are the reason. With `has_cause`, it adds the cause of the first.
 pub(crate) fn problem(check: &JobCheck, has_cause: bool) -> Option<String> {
     let what = match &verdicts::problems(check)[..] {
         _ if check.conclusion() == Conclusion::Holds => return None,
@@ -70,7 +74,8 @@ pub(crate) fn problem(check: &JobCheck, has_cause: bool) -> Option<String> {
     Some(format!("{}: {what}", check.plan.configuration_name()))
 }
 
-/// The command that records a violation without an expectation, and the whole report on the first variant that does not pass.
+/// Suggests up to two commands. The first records a violation that a variant does not expect yet, and the second prints the whole
+/// report on the first variant that does not pass.
 pub(crate) fn commands(checks: &[JobCheck], invocation: &Invocation) -> Vec<String> {
     let variants = || {
         checks

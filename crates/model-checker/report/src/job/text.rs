@@ -1,4 +1,9 @@
-//! The text report on jobs.
+//! Prints the text report on jobs, which are pieces of code that `--job` describes in one line each.
+//!
+//! The report has a heading, the timeline of the first failure, a table of faults, and the *closing block*, which is the result
+//! followed by labelled fields such as `Cause` and `Fix`. The field `Needs` lists the conditions of a proof, and the field `Lock` says
+//! which faults make a client lose a lock that the user has named. Most of this file keeps the report short without `--verbose`.
+//! Heights are measured at the standard width, which is the width of output to a pipe.
 
 use fencepost_check::job::JobCheck;
 use fencepost_document::wording::{counted, grouped};
@@ -11,7 +16,8 @@ use super::{JobCase, closing, table, timeline, verdicts};
 use crate::options::ReportOptions;
 use crate::scope::searches;
 
-/// The lines of a report without `--verbose`, in a pipe, apart from the field `Needs`. Commands and steps that do not matter for the violation are left out to keep it.
+/// The intended height of a report without `--verbose`, in a pipe, apart from the field `Needs`. To keep this height, the report leaves
+/// out suggested commands and the steps that do not matter for the violation.
 const USUAL_LINES: usize = 40;
 
 /// Words of the closing block are left out only if the report would have more lines than this.
@@ -31,7 +37,7 @@ pub(crate) struct Parts {
     pub rest: String,
 }
 
-/// The total work, and the work for each part of the report.
+/// Formats the number of states and the time of all searches together, and of the searches for each part of the report.
 fn work(check: &JobCheck) -> String {
     let parts = check
         .searches
@@ -86,12 +92,13 @@ pub(crate) fn of_configuration(check: &JobCheck, options: &ReportOptions, verbos
     let height = |text: &dyn Fn() -> String| with_width(WIDTH, || text().lines().count());
     let (above, opening) = (height(&|| opening() + &table), opening());
     let lock = block.split_off(&[Field::Lock]);
-    // A result without one of its conditions would be false, so they are never cut and do not count.
+    // A result without one of its conditions would be false, so the conditions are never cut and do not count towards the height.
     let needs = block.split_off(&[Field::Needs]);
     let for_lock = lock.items(Field::Lock).len() * LOCK_LINES;
     let [usual_room, room] =
         [USUAL_LINES, MAX_LINES].map(|lines| lines.saturating_sub(above + MIN_TIMELINE + for_lock));
-    // The commands go before any word of the cause or the fix does.
+    // Suggested commands are dropped before any word of the cause or the fix is cut. `text(false, true)` is the uncut block without
+    // colours.
     while height(&|| block.text(false, true)) > usual_room && block.next.pop().is_some() {}
     let is_cut = height(&|| block.text(false, true)) > room;
     let taken = above + height(&|| block.text_within(false, is_cut.then_some(room))) + for_lock;

@@ -1,4 +1,8 @@
 //! The text timeline of a counterexample of jobs, with a column for each worker and for each thing that they touch.
+//!
+//! A *worker* is a process that runs a job, and a *thing* is something that its steps touch, such as a row or a lock. A `Story` has one
+//! `Line` for each step. To *fold* steps is to hide them. The two flags of `Story::timeline` include the irrelevant steps before and
+//! after the violation. That method returns the lines, and the number of lines up to the violation.
 
 use std::collections::BTreeSet;
 
@@ -69,10 +73,11 @@ fn grid(story: &Story, lines: &[&Line], is_merged: bool) -> Vec<Vec<String>> {
         .collect()
 }
 
-/// The mark of the violation follows the first `marked` lines.
+/// Draws the lines as a table. An arrow that names the violation follows the first `marked` lines.
 fn draw(story: &Story, (lines, marked): (Vec<&Line>, usize), width: usize) -> String {
     let total = |widths: &[usize]| widths.iter().map(|own| own + 2).sum::<usize>() - 2;
     let mut rows = grid(story, &lines, false);
+    // If the table is more than a quarter too wide, the things share one column. Then the widest columns shrink until it fits.
     if total(&widths(&rows)) > width + width / 4 {
         rows = grid(story, &lines, true);
     }
@@ -86,6 +91,7 @@ fn draw(story: &Story, (lines, marked): (Vec<&Line>, usize), width: usize) -> St
         *widest -= 1;
     }
     rows.insert(1, widths.iter().map(|own| "-".repeat(*own)).collect());
+    // The first two rows are the headings and the dashes under them.
     let (above, below) = rows.split_at(2 + marked);
     let [text, rest] = [above, below]
         .map(|rows| String::from_iter(rows.iter().map(|row| wrapped_row(row, &widths))));

@@ -1,4 +1,8 @@
 //! The text report on the variants of a file of jobs.
+//!
+//! A *job* is a piece of code that is described in one line, such as `on request: lock; write row; unlock`. A *variant* is a named set
+//! of settings in the file, together with the verdicts that the file expects. A *tone* selects the colour of a text. A *place* is a
+//! tuple of a file, a line and a column.
 
 use fencepost_check::job::JobCheck;
 use fencepost_check::{Conclusion, Status};
@@ -53,6 +57,7 @@ pub(crate) fn outcome(check: &JobCheck) -> (Tone, String) {
 
 pub(crate) fn text(checks: &[JobCheck], options: &ReportOptions, verbose: bool) -> String {
     let (paint, plan) = (options.paint(), &checks[0].plan);
+    // Among variants with the same conclusion, a failure that is caused only by warnings ranks lower.
     let worst = checks
         .iter()
         .max_by_key(|check| (check.conclusion(), !check.fails_by_warnings()))
@@ -91,7 +96,8 @@ pub(crate) fn text(checks: &[JobCheck], options: &ReportOptions, verbose: bool) 
     report + &String::from_iter(shown.map(|check| details(check, options, verbose)))
 }
 
-/// The verdicts that keep a variant from passing, and its first unexpected counterexample. `verbose` adds all the others.
+/// Lists the verdicts that keep a variant from passing, and draws its first unexpected counterexample. With `verbose`, it shows all
+/// verdicts and all counterexamples.
 fn details(check: &JobCheck, options: &ReportOptions, verbose: bool) -> String {
     let (paint, plan) = (options.paint(), &check.plan);
     let mut report = format!(

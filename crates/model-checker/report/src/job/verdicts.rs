@@ -1,4 +1,8 @@
 //! The verdict on one property of jobs, in words.
+//!
+//! A *job* is a piece of code that `--job` describes in one line. A `Harm` is a property of jobs, such as `lost-update`, and a `Story`
+//! is the timeline and the cause of its violation. A *tolerated* violation does not fail the check. A *block* is a result followed by
+//! labelled fields such as `Cause` and `Fix`.
 
 use fencepost_check::job::{JobCheck, JobVerdict};
 use fencepost_check::verdict::verdict_words::TOLERATED;
@@ -113,7 +117,7 @@ pub(super) fn block(check: &JobCheck, verdict: &JobVerdict<'_>, invocation: &Inv
     block
 }
 
-/// The verdicts that decide a check that does not pass. After a failure, it does not matter what else is unknown.
+/// Returns the verdicts that keep the check from passing. If a property has failed, the unknown verdicts are left out.
 pub(super) fn problems(check: &JobCheck) -> Vec<JobVerdict<'_>> {
     let mut verdicts = check.verdicts();
     let worst = verdicts

@@ -1,4 +1,8 @@
 //! Lists each search of a check with its reason, work and time, for `--verbose`.
+//!
+//! A check runs several searches: some for its verdicts, and others afterwards for *advice*, such as a suggested fix. The *meter* of
+//! the check has one entry for each search. *Work* is counted in states and transitions. A search with real durations counts *zones*
+//! (sets of timer values) instead of states, and a search for any number of clients counts *views* (parts of states).
 
 use fencepost_check::CheckResult;
 use fencepost_document::wording::{counted, grouped};
@@ -6,7 +10,7 @@ use fencepost_output::terminal::wrapped;
 use fencepost_search::meter::{End, Entry, Purpose, Unit, Work};
 use fencepost_trace::escape::printable;
 
-/// The searches for the verdicts.
+/// Returns one line for each search that was made for the verdicts.
 pub(crate) fn lines(check: &CheckResult) -> Vec<String> {
     lines_where(check, |entry| !is_for_advice(entry))
 }
@@ -89,6 +93,7 @@ fn line(check: &CheckResult, entry: &Entry) -> String {
     )
 }
 
+/// Words why a search was made on a changed model. *Lockstep* is the assumption that each thread takes one step per tick.
 fn context(purpose: &Purpose) -> String {
     let phrase = match purpose {
         Purpose::FasterSteps => "without lockstep",

@@ -1,4 +1,11 @@
-//! What a proof assumes about the work of threads, beyond the annotations themselves.
+//! Lists what a proof assumes about which threads do *work* under a lock, that is, which threads are in its critical section.
+//!
+//! A model says this with annotations. `want` asks for the lock, `hold` begins the critical section, `drop` ends it, and `under` says
+//! that a thread works under the lock that its client has acquired. A thread can also *inherit* the work of the code that starts it.
+//! Where the annotations leave room for doubt, the checker makes an assumption, which the report must state.
+//!
+//! A *handler* is code that runs when a client gets a notification. A *permit* is one of the places of a lock that allows several
+//! holders. A *site* is a tuple of a block of code, the index of an instruction in it, and a lock.
 
 use fencepost_language::analysis::work::workers;
 use fencepost_language::program::work::{Change, Unclear};
@@ -61,6 +68,7 @@ fn background(program: &Program) -> Option<String> {
     })
 }
 
+/// Returns a phrase for each site at which code may work under a lock without counting as being in the critical section.
 fn unclear(model: &Model) -> impl Iterator<Item = String> {
     let program = &model.program;
     let all = program.annotations.work.unclear.iter();
@@ -74,10 +82,11 @@ fn unclear(model: &Model) -> impl Iterator<Item = String> {
     })
 }
 
-/// For the threads whose `want` ends the work that they have inherited, or begun by `under`.
+/// Returns a phrase for each thread whose `want` ends the work that the thread has inherited, or has begun by `under`.
 fn own_sections(program: &Program) -> impl Iterator<Item = String> {
     let work = &program.annotations.work;
     let threads = program.kinds.iter().flat_map(|it| &it.threads);
+    // Each entry of `work.workers` is a block of code and a lock. Pair each thread with the locks of its code.
     let pairs = threads.flat_map(|thread| {
         let own = work.workers.iter().filter(|it| it.0 == thread.code);
         own.map(move |it| (thread, it.1))

@@ -1,4 +1,9 @@
-//! The sentences above the table: what each "safe" assumes of the job and the faults, with the keys that change it.
+//! Words the sentences above the table of a check with `--storage`. They say what each "safe" in the table assumes about the client's
+//! job and the faults, and name the keys that change these assumptions.
+//!
+//! The table has a row for each single fault. Its first column (`as_it_is`) is the result for the configuration as given, and its
+//! second column is the result with a suggested *rule*, which is a protection in the database, such as a version column. A
+//! proof *without the lock* shows that the rule alone keeps the data safe. A *timed* model uses real durations instead of ticks.
 
 use fencepost_check::{Cell, CheckPlan, Proof, StorageRow};
 use fencepost_document::duration;
@@ -101,6 +106,7 @@ fn longest_delay(program: &Program) -> Option<String> {
     })
 }
 
+/// Words the longest duration of the work, which is the value of the key `work`.
 pub(crate) fn works(longest: &str, is_timed: bool) -> String {
     let time = match (longest, duration::parse(longest), longest.parse::<u32>()) {
         ("any", ..) => return "works for any time".to_owned(),

@@ -1,4 +1,8 @@
-//! What each single fault does to the data, as it is and with the best rule.
+//! Words the table of a check with `--storage`, which says what each single fault does to the data.
+//!
+//! The table has a row for each fault. Its first column (`as_it_is`) is the result for the configuration as given. Its second column is
+//! the result with the best *rule*, which is a protection in the database, such as a version column or an idempotency key. A *harm* is
+//! damage to the data, such as a lost update. An *early* table is known before the check has its verdicts.
 
 use fencepost_check::{
     Cell, CheckPlan, CheckResult, EarlyTable, StorageAdvice, StorageCheck, StorageRow,
@@ -14,7 +18,7 @@ use super::assumptions;
 use crate::invocation::Invocation;
 use crate::tables::harm_table::{AS_IT_IS, HarmCell, HarmRow, HarmTable};
 
-/// "a version column".
+/// Words a rule, as in "a version column".
 pub(crate) fn rule_in_words(rule: &str) -> &'static str {
     match rule {
         "cas" => "a version column",
@@ -39,7 +43,7 @@ fn label(row: &StorageRow) -> String {
     .to_owned()
 }
 
-/// "if the holder crashes".
+/// Words the fault of a row as a condition, as in "if the holder crashes".
 pub(crate) fn condition(row: &StorageRow) -> String {
     match row.fault {
         None => "with the configured faults".to_owned(),
@@ -75,7 +79,7 @@ fn cell(plan: &CheckPlan, cell: Cell) -> &'static str {
     }
 }
 
-/// `None` until the table is filled.
+/// Words the table, or returns `None` if the table has not been filled yet.
 pub(crate) fn of(storage: StorageCheck<'_>) -> Option<HarmTable> {
     Some(worded(
         &storage.check.plan,
@@ -128,7 +132,7 @@ fn worded(plan: &CheckPlan, rows: &[StorageRow], advice: &StorageAdvice) -> Harm
     }
 }
 
-/// Replaces the rows that repeat the first by a single one, at the end.
+/// Replaces the rows that have the same cells as the first row by a single row, at the end.
 fn fold_repeats(rows: &mut Vec<HarmRow>) {
     let later = rows.split_off(1).into_iter();
     let (mut repeats, others): (Vec<_>, Vec<_>) = later.partition(|row| row.cells == rows[0].cells);
@@ -146,7 +150,7 @@ pub(crate) fn own_rule(plan: &CheckPlan) -> Option<&str> {
     Some(&*work.rule).filter(|rule| *rule != "off")
 }
 
-/// How to see each harm of the table.
+/// Tells the user which option shows the counterexample of each failing row.
 fn counterexamples(rows: &[StorageRow]) -> Option<String> {
     let harmful = rows
         .iter()
@@ -177,7 +181,7 @@ pub(crate) fn json(storage: StorageCheck<'_>, invocation: &Invocation) -> Value 
     json!({ "assumptions": assumptions, "rule": advice.rule, "rows": Value::from_iter(rows) })
 }
 
-/// The check with only that fault.
+/// Returns the command that checks only the fault of this row.
 pub(crate) fn command(row: &StorageRow, invocation: &Invocation) -> String {
     invocation.with_accepted("check", &row.plan, row.plan.named_properties())
 }

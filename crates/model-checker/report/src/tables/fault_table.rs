@@ -1,4 +1,7 @@
 //! The table of `--try-faults`, worded for all formats, and as text.
+//!
+//! With `--try-faults`, a check is repeated with one more kind of fault at a time. Each repetition is a *trial*, and has a row that
+//! says whether the required properties survive the fault.
 
 use std::fmt::Write as _;
 
@@ -61,7 +64,7 @@ impl<'a> Table<'a> {
         })
     }
 
-    /// Commands get their own lines, and are never wrapped.
+    /// Renders the table as text. Commands get their own lines, and are never wrapped.
     pub(crate) fn text(&self, options: &ReportOptions) -> String {
         let paint = options.paint();
         let mut text = wrapped(&printable(&self.heading), "", "") + "\n";
@@ -131,7 +134,7 @@ impl<'a> Row<'a> {
         }
     }
 
-    /// Under the [`TITLES`], not yet escaped.
+    /// Returns the row's cells in the order of [`TITLES`]. They are not escaped yet.
     pub(crate) fn cells(&self) -> [String; 4] {
         let broken = (self.outcome == FaultOutcome::Breaks).then(|| self.properties.join(", "));
         let details = [broken.as_slice(), self.notes].concat().join("; ");

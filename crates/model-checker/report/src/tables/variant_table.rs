@@ -1,4 +1,7 @@
 //! The variant-by-property table of `--verbose`, followed by the bounds and assumptions of its verdicts.
+//!
+//! A *variant* is a named set of settings in a model file, together with the verdicts that the file expects. A *bound* is a limit on
+//! what was searched, such as "at most 1 crash". A proof is *vacuous* if the situation that its property is about never occurs.
 
 use std::fmt::Write as _;
 
@@ -16,6 +19,7 @@ use crate::scope::assumptions::Assumptions;
 use crate::scope::clients;
 use crate::tables::symbol_table::{self, legend, margin, row_heading, symbol};
 
+// Each pair is an entry of the legend: the meaning, and its symbol in the table.
 const VACUOUS: (&str, char) = ("vacuous proof", 'v');
 const NOT_ASKED: (&str, char) = ("not asked", '·');
 const ERROR: (&str, char) = ("model error", 'E');
@@ -26,7 +30,7 @@ pub(crate) fn render(variants: &[&CheckResult], paint: Paint) -> String {
     table(variants, paint) + &summaries(variants) + &qualifications(variants)
 }
 
-/// What each variant means, for those that say so.
+/// Lists the summary of each variant that has a summary which this check has confirmed.
 fn summaries(variants: &[&CheckResult]) -> String {
     let indent = " ".repeat(margin(&names(variants)));
     let mut text = String::new();
@@ -70,7 +74,7 @@ fn table(variants: &[&CheckResult], paint: Paint) -> String {
         + "\n  (\"proved\" means that the failure cannot happen)\n\n"
 }
 
-/// Two characters wide.
+/// Returns the cell for one variant and one property, which is two characters wide.
 fn cell(variant: &CheckResult, id: PropertyId, paint: Paint) -> String {
     let Some(row) = variant.properties.get(&id) else {
         return format!(

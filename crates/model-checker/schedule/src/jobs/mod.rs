@@ -1,4 +1,9 @@
 //! Schedules of jobs. Each entry of their `path` has a worker and what it does, as in `"A: write row"`.
+//!
+//! A *schedule* is a file that fixes one execution. This module writes such files, and executes them. A *job* is a piece of code that
+//! is described in one line, and a *worker* is a process that runs it. A *unit of work* is one request, message or scheduled run, and
+//! several workers can have the same unit, as when a message is delivered twice. `migration` executes the schedules of earlier
+//! releases.
 
 mod migration;
 
@@ -28,7 +33,7 @@ impl Entry<'_> {
         SpecError::at(self.place, title, "the jobs leave the path here")
     }
 
-    /// The worker and the words after it. Spaces and letter case make no difference.
+    /// Splits the entry into the worker's index (A to Z are 0 to 25) and the words after it. Spaces and letter case make no difference.
     fn parts(&self) -> Option<(usize, String)> {
         let (name, words) = self.text.split_once(':')?;
         let worker =
@@ -103,6 +108,7 @@ pub(super) fn run(design: &Design, entries: &[Entry<'_>]) -> Result<Execution, S
     Ok(execution)
 }
 
+/// Executes the entries in two passes. The first pass collects the workers that start, and the second takes their steps.
 fn follow(design: &Design, entries: &[Entry<'_>]) -> Result<Execution, SpecError> {
     let (mut roster, mut steps) = (Roster::new(design), Vec::new());
     for entry in entries {

@@ -5,6 +5,16 @@
 //! - A proof of progress waits for a short search for a loop.
 //!
 //! The large search then continues where it was. A small one is never suspended.
+//!
+//! The *slice* is the model without its timers. The model *in real time* is searched with *zones*, which are sets of timer values, so
+//! its size does not depend on the number of ticks in a lease. Both have more executions than the model, so they can only prove
+//! properties. A proof of *progress* (liveness) fails if there is a loop that repeats forever, and a *lasso* is a path that ends in
+//! such a loop.
+//!
+//! The `Board` records the searches so far, each as its `Attempt` and its findings. A `Width` names the version of the model that an
+//! attempt searches, and a narrower version has fewer executions. A `Turn` is the number of states after which a search is suspended.
+//! The *frontier* is the states that wait to be expanded. A property is *open* while it has no verdict, and a *monitor* is the extra
+//! state with which a search watches a property.
 
 use fencepost_language::transform::real_time::TICK;
 use fencepost_semantics::property::{CheckId, CheckSet};
@@ -14,7 +24,8 @@ use super::board::{Aim, Attempt, Board, Status};
 use super::groups;
 use crate::turn::{Size, Turn};
 
-/// When to suspend a search, if an alternative is left for one of its properties.
+/// Decides when to suspend a search. Returns `None` if no alternative is left for its properties. For the slice and for real time, each
+/// turn is a multiple of the size at which the search was last suspended.
 pub(super) fn turn(board: &Board, attempt: Attempt) -> Option<Turn> {
     let earlier = board.searches.iter().filter(|(other, _)| {
         other.width == attempt.width && attempt.asked.iter().any(|id| other.asked.contains(id))
@@ -37,6 +48,7 @@ pub(super) fn next(board: &Board) -> Option<Attempt> {
     let last = last_main_search(board)?;
     let (suspended, found) = &board.searches[last];
     let size = found.suspended?;
+    // An alternative may run unless it has itself been suspended since the main search was.
     let has_turn = |width| {
         let mut since = board.searches[last + 1..].iter();
         !since.any(|(attempt, found)| attempt.width == width && found.suspended.is_some())
@@ -65,7 +77,7 @@ pub(super) fn is_loop_search(board: &Board, attempt: Attempt) -> bool {
     attempt.aim == Aim::Counterexample && last_main_search(board).is_some_and(is_suspended)
 }
 
-/// The position of the last search that was no alternative.
+/// Returns the position of the last search that was not an alternative.
 fn last_main_search(board: &Board) -> Option<usize> {
     board.searches.iter().rposition(|(attempt, _)| {
         !attempt.width.is_alternative() && attempt.aim != Aim::Counterexample
@@ -87,7 +99,8 @@ fn long_duration(board: &Board, open: CheckSet) -> Option<usize> {
     (ticks >= board.sizes.long_duration()).then_some(ticks)
 }
 
-/// Each state of the frontier has about as many ticks to go as the longest duration. The zones get the time of that many states.
+/// Plans the proof in real time. Each state of the suspended search's frontier has about as many ticks to go as the longest duration,
+/// so the search with zones gets the time that this many states would take.
 fn in_real_time(board: &Board, suspended: Attempt, size: Size) -> Option<Attempt> {
     let asked = open(board, suspended);
     let states = size.frontier.saturating_mul(long_duration(board, asked)?);
@@ -105,10 +118,12 @@ fn open(board: &Board, attempt: Attempt) -> CheckSet {
     (attempt.asked).filter(|id| board.rows[&id].status == Status::Open)
 }
 
-/// Each monitor has its own search, because the slice is small enough that their product would dominate.
+/// Plans the proof on the slice. Each monitor gets its own search, because the slice is so small that the combinations of the monitors'
+/// states would dominate its size.
 fn on_slice(board: &Board, suspended: Attempt, size: Size) -> Option<Attempt> {
     let (slice, asked) = (board.programs.slice()?, open(board, suspended));
-    // The slice has long leases too, so it gets no more than its share while zones may do without them.
+    // Long leases make the slice large too. While a proof with zones may avoid that cost, the slice gets at most a quarter of the
+    // suspended search's states.
     let most = long_duration(board, asked).map_or(usize::MAX, |_| size.states / 4);
     may_slice_all(board, asked).then(|| Attempt {
         aim: Aim::Shortcut,
@@ -120,6 +135,7 @@ fn on_slice(board: &Board, suspended: Attempt, size: Size) -> Option<Attempt> {
     })
 }
 
+/// Whether a liveness property still needs a search for a loop, because neither this proof nor an earlier search builds its lasso.
 fn lacks_loop_search(board: &Board, proof: Attempt, id: CheckId) -> bool {
     let mut searches = board.searches.iter();
     id.is_liveness()
@@ -128,6 +144,7 @@ fn lacks_loop_search(board: &Board, proof: Attempt, id: CheckId) -> bool {
         && !searches.any(|(other, _)| other.builds_lassos && other.asked.contains(id))
 }
 
+/// Returns the narrowest version of the model in which the property is not yet known to hold.
 fn narrowest_open(board: &Board, id: CheckId) -> Width {
     board.programs.after(board.rows[&id].holds_at)
 }

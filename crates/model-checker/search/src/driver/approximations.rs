@@ -25,6 +25,12 @@
 //! and its own part of each jump. If that search finds a violation, the verdict is *unknown*. The tests are in
 //! `crates/model-checker/oracle/src/tests/stamps.rs`, which also checks that half an offset or jump violates nothing that was
 //! proved.
+//!
+//! # Other terms
+//!
+//! A *notice* is a notification from a server to a client, which runs a *handler* for it. In *lockstep*, each thread takes exactly one
+//! step per tick. A *reduction* leaves pauses or timeouts out of the state, and the *slice* leaves out all timing. *Coverage* records
+//! which lines of code no execution has reached.
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -63,9 +69,11 @@ impl Steps {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Width {
     Lockstep,
-    /// Exact, unless it merges notices or has only the extremes of its clocks.
+    /// The model itself. This version is exact, unless it merges notices or has only the extreme offsets and jumps of its clocks.
     Model,
+    /// The version in which each threshold has its own clock offset. See "Clock ranges" above.
     ClockRanges,
+    /// The repeating program. See "Merged notices" above.
     RepeatedHandlers,
     /// [Reduced](pauses) for progress.
     WithoutTimeouts,
@@ -78,12 +86,12 @@ pub(super) enum Width {
 }
 
 impl Width {
-    /// Whether all of its executions are the model's.
+    /// Whether every execution of this version is an execution of the model, so that a violation in it is real.
     pub(super) fn can_refute(self) -> bool {
         self <= Width::Model
     }
 
-    /// Whether only an [alternative](super::alternatives) to a large search has it.
+    /// Whether this version is searched only as an [alternative](super::alternatives) to a large search.
     pub(super) fn is_alternative(self) -> bool {
         self >= Width::WithoutTiming
     }
@@ -186,7 +194,7 @@ impl Approximations {
         reduced.unwrap_or(self.covering)
     }
 
-    /// Why a property is unknown that only [`Width::ClockRanges`] violates.
+    /// Returns the reason for the verdict *unknown*, for a property that is violated only in [`Width::ClockRanges`].
     pub(super) fn doubt_about_clocks(&self) -> Undecided {
         let mut clocks = self.program(Width::Model).adversary.clocks.all.iter();
         if clocks.any(|clock| clock.apart > Some(0)) {

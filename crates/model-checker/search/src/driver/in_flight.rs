@@ -1,9 +1,12 @@
-//! Finds out how many messages a program keeps in flight, where its model sets no `under-way`.
+//! Finds out how many messages a program keeps in flight, if its model does not set that number with `under-way`.
 //!
-//! Its links start small. A search that never fills one is exact. One that does proves nothing, and is repeated with
-//! larger links, within a limit.
+//! A *link* is a connection with room for a fixed number of messages. The links start small. A search that never fills a link is exact.
+//! A search that fills a link has left out executions (a *cutoff*), so it proves nothing, and is repeated with larger links, within a
+//! limit.
 //!
-//! Likewise, the notices of a timed program are merged only if a search without merging fills a queue.
+//! The queues of *notices*, which are notifications from a server to a client, are treated in a similar way. To *merge* notices is to
+//! drop a notice when its queue is full. In a *timed* program, which has real durations instead of ticks, notices are merged only if a
+//! search without merging fills a queue.
 
 use std::sync::Arc;
 
@@ -16,12 +19,14 @@ use crate::failure::Failure;
 use crate::hints::STATES_PER_ZONE;
 use crate::limits::{Limit, Limits};
 
-/// The states that any repeated search may use. It needs a limit, because they grow exponentially with the messages in flight.
+/// The number of states that any repeated search may use. A repeated search needs a limit, because the number of states grows
+/// exponentially with the number of messages in flight.
 const LEAST_STATES: usize = 1 << 20;
 
 /// After a large search, the next may be this many times as large.
 const GROWTH: usize = 8;
 
+/// Runs `search`, and repeats it with larger links while a full link prevents a verdict.
 pub(super) fn with_enough_room(
     task: &Task,
     limits: &Limits,
@@ -40,7 +45,8 @@ pub(super) fn with_enough_room(
         let next = search(&task, &own)?;
         match next.findings.limit() {
             None => checked = next,
-            // Only the caller's limits are reported. After its own, the full link is why the verdicts are unknown.
+            // Only the caller's limits are reported. If the repetition has reached its own limit, the full link remains the reason why
+            // the verdicts are unknown.
             Some(Limit::States(_)) if own.states != limits.states => {
                 return Ok(with_counterexamples(checked, next));
             }
@@ -50,7 +56,7 @@ pub(super) fn with_enough_room(
     Ok(checked)
 }
 
-/// Adds those of another search, which count even if it is incomplete or has filled a link.
+/// Adds the counterexamples of another search. They count even if that search is incomplete or has filled a link.
 fn with_counterexamples(mut checked: Checked, mut other: Checked) -> Checked {
     let known = violated(&checked);
     let earlier = std::mem::take(&mut other.earlier);
@@ -64,6 +70,7 @@ fn with_counterexamples(mut checked: Checked, mut other: Checked) -> Checked {
     checked
 }
 
+/// Returns the limits for the next repetition. A timed search counts zones, which cost more than states, so its minimum is lower.
 fn for_repetition(last: &Checked, limits: &Limits) -> Limits {
     let weight = if last.program.timing.is_some() {
         STATES_PER_ZONE
@@ -84,8 +91,9 @@ fn violated(checked: &Checked) -> CheckSet {
         .collect()
 }
 
-/// The search of a timed program without merged notices, unless it needs them. That saves the search with repeated
-/// handlers, which can fill every link. An error is left to a search whose path replays in the caller's program.
+/// Searches a timed program without merged notices, and returns `None` if it needs them. An exact search makes the search with repeated
+/// handlers (see `approximations.rs`) unnecessary, which can fill every link. After an error, the result is also `None`, so that the
+/// error is reported by a search whose path replays in the caller's program.
 fn without_merging(
     task: &Task,
     limits: &Limits,

@@ -1,13 +1,17 @@
-//! A lost call whose failure nobody can observe fails at once, in the proofs of [`super::pauses`].
+//! Makes a lost call fail immediately if nobody can observe when it fails. This is used in the proofs of [`super::pauses`].
 //!
-//! A thread can wait at a lost call, or fail at once. Each such place to wait multiplies the
-//! states. It is not needed if the thread only tests and sets its own locals between the failure
-//! and its next yield point. An execution that waits at the call is then imitated by one that
-//! fails at once, and spends the time at that yield point:
+//! A *lost call* is a request to a server that gets no response because of a fault. A *yield point* is a place at which a thread's step
+//! ends, so that other threads can run and time can pass. A *monitor* is the extra state with which a search watches a property, and
+//! a *signal* is an event that the monitors see. A *mark* is a flag on a transition, which only the liveness (*progress*) properties
+//! read. On the *instant network*, messages have no delay.
 //!
-//! - The thread can be late there, because it has any pace or unlimited pauses. A `wait` that
-//!   begins earlier is over no later, unless a clock jumps.
-//! - No other code reads its locals. If it is stopped in between, they are reset either way.
+//! A thread can wait at a lost call, or fail immediately. Each such place to wait multiplies the states. The wait is not needed if the
+//! thread only tests and sets its own local variables between the failure and its next yield point. An execution that waits at the call
+//! is then imitated by an execution that fails immediately, and spends the time at that yield point:
+//!
+//! - The thread can be late there, because it runs at any pace or has unlimited pauses.
+//! - A `wait` that begins earlier is over no later, unless a clock jumps.
+//! - No other code reads the thread's local variables. If the thread is stopped in between, they are reset either way.
 //!
 //! The monitors see these differences, and no others:
 //!
@@ -17,11 +21,11 @@
 //! | `Answered`, `PassesMark` | For a failed call they mark a transition, and change no state |
 //! | The thread's position | Only progress reads it, and only while the thread is not paused |
 //!
-//! Marks and positions matter only on a loop. A loop has no fault, so it [loses no
+//! Marks and positions matter only on the loop of a liveness counterexample. Such a loop has no fault, so it [loses no
 //! call](forgets_timeout), and a thread that stays at a lost call there is paused.
 //!
-//! Everything else keeps its wait: a call of several servers, some of which may have answered; a
-//! line with any other signal, such as `under` or the beginning of a request; and `wait any`, which gives up an attempt.
+//! Every other call keeps its wait: a call of several servers, some of which may have answered; a line with any other signal, such as
+//! `under` or the beginning of a request; and a call that is followed by `wait any`, which gives up an attempt.
 
 use fencepost_language::failed_calls::{fails_at_any_time, forgets_timeout};
 use fencepost_language::program::control_flow::successors;
@@ -30,7 +34,7 @@ use fencepost_language::program::{
 };
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 
-/// Removes the timeout of each such call. On the instant network it then cannot wait.
+/// Removes the timeout of each call whose failure nobody can observe. On the instant network, the call then cannot wait.
 pub(super) fn fail_at_once(program: &mut Program) {
     if !program.adversary.clocks.jumps.is_empty() {
         return;
@@ -47,6 +51,7 @@ pub(super) fn fail_at_once(program: &mut Program) {
     }
 }
 
+/// Whether the line is a call after whose failure every path to the next yield point only tests and sets private variables.
 fn fails_unobserved(program: &Program, thread: ThreadId, line: usize) -> bool {
     let lines = &program.thread_code(thread).lines;
     let Instruction::Call(call) = &lines[line] else {
@@ -102,7 +107,8 @@ fn is_candidate(program: &Program, call: &Call) -> bool {
         && !call.waits_for_all()
 }
 
-/// A hold can depend on a local timer.
+/// Whether a place is a whole local variable that only its thread reads. Timers are excluded, because a `hold` can depend on a local
+/// timer.
 fn is_private(place: &Place) -> bool {
     matches!(place.base, Base::Local(_))
         && place.path.is_empty()
@@ -119,7 +125,7 @@ fn has_signal(program: &Program, thread: ThreadId, line: usize) -> bool {
     })
 }
 
-/// `None` if the test depends on more than the failure of the call.
+/// Returns the value of a test after the call has failed, or `None` if the test depends on more than that failure.
 fn value_after_failure(test: &Expr, call: &Call) -> Option<bool> {
     let is_result = |expr: &Expr| match expr {
         Expr::Load(place) => {

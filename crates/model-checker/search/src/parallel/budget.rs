@@ -2,6 +2,9 @@
 //!
 //! Workers claim large allocations in advance. Claims underestimate real use, so the resident size
 //! is also probed, more often as the limit gets closer.
+//!
+//! To *probe* is to ask the operating system how much memory the process uses. Each probe *grants* a number of bytes that can be
+//! claimed without another probe: a quarter of the memory that is left, within fixed bounds.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -15,6 +18,7 @@ use crate::{Limit, Limits, Progress};
 #[derive(Debug)]
 pub(super) struct Budget {
     limits: Limits,
+    /// The number of bytes that are claimed now.
     used: AtomicUsize,
     /// Total claims allowed before the next probe.
     granted: AtomicUsize,
@@ -135,6 +139,7 @@ impl Claim {
         Ok(())
     }
 
+    /// Increases the claim to a total of `bytes`, unless it is already that large.
     pub(super) fn raise_to(&mut self, bytes: usize) -> Result<(), Limit> {
         self.add(bytes.saturating_sub(self.bytes))
     }

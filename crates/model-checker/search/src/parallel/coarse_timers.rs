@@ -2,6 +2,10 @@
 //!
 //! Most commands only test whether a timer runs, or start it again. Their keys come from a *coarse* copy of the state, in
 //! which each running timer has its lowest value. So the cache does not grow with the length of a lease.
+//!
+//! A *command* is a guarded rule of the compiled model. The *transition cache* stores the effect of a command under a *key*, which
+//! consists of the bits of the state that the command reads. A *slot* is one variable of the model, and its *field* is its place in the
+//! 64-bit words of a packed state. A *mask* selects bits of those words.
 
 use fencepost_compiler::ir::System;
 
@@ -17,7 +21,7 @@ pub(super) struct CoarseTimer {
 }
 
 impl CoarseTimer {
-    /// The bits of its word that a coarse value can have.
+    /// Returns the bits of the timer's word that can be set in a coarse value.
     fn coarse_bits(self) -> u64 {
         (u64::from(self.lowest + 1).next_power_of_two() - 1) << self.field.shift
     }
@@ -32,7 +36,7 @@ impl CoarseTimer {
 #[derive(Clone, Debug)]
 pub(super) struct Reads {
     pub(super) all: Vec<u64>,
-    /// Without the timers whose coarse values are enough.
+    /// The same bits, without the timers whose coarse values are enough.
     pub(super) exact: Vec<u64>,
 }
 
@@ -94,7 +98,7 @@ impl CoarseTimers {
         self.iter().filter(is_coarse).copied().collect()
     }
 
-    /// The bits of a key: those in the words of the state, then those in the words of its coarse copy.
+    /// Returns the mask of a key. Its first half selects bits of the state, and its second half selects bits of the coarse copy.
     pub(super) fn key_mask(&self, reads: &Reads) -> Vec<u64> {
         let (mut exact, mut coarse) = (reads.exact.clone(), vec![0; reads.exact.len()]);
         for timer in self.among(reads) {

@@ -2,6 +2,9 @@
 //!
 //! The search applies each operation to a whole batch before the next, as a vectorised query engine does (Boncz,
 //! Zukowski and Nes, "MonetDB/X100", 2005). The loops are short and have few branches, and their cache misses overlap.
+//!
+//! A *packed* state is a list of 64-bit words, and a *field* is the place of one variable of the model in those words. Column `n` has
+//! word `n` of every state of the batch. A *selection* lists the indices of some states of the batch.
 
 use super::pack::Field;
 
@@ -180,6 +183,7 @@ impl Selection {
     pub(super) fn select(&mut self, from: &[u8], mut keeps: impl FnMut(u8) -> bool) {
         let mut len = 0;
         for index in from {
+            // Always write the index, and keep it by advancing `len`. The remainder changes nothing, but avoids a bounds check.
             self.indices[len % BATCH] = *index;
             len += usize::from(keeps(*index));
         }

@@ -5,6 +5,9 @@
 //!
 //! A *guard* is the condition under which a group of transitions is enabled, and a *conjunct* is a part of a guard that must be
 //! true for the whole guard to be true.
+//!
+//! A *slot* is one variable of the compiled model, and its *field* is its place in a packed state. The *cache* stores the transitions
+//! of each group, so a state that fails a conjunct saves a lookup.
 
 use std::ops::Range;
 
@@ -39,7 +42,7 @@ impl Comparisons {
         Comparisons(all)
     }
 
-    /// The groups must have the same conjuncts with `==`.
+    /// Collects the conjuncts of these groups, which must all have the same conjuncts with `==`.
     pub(super) fn conjuncts(
         &self,
         system: &dyn NextState,

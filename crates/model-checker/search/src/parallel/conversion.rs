@@ -4,6 +4,11 @@
 //! search keeps the tree. If the tables have more entries than there are states, the tree is slow and saves little memory,
 //! so the search moves to a flat table. When that table reaches a fixed size, the search returns to a tree permanently.
 //! The encoding does not affect any result.
+//!
+//! The *store* is the set of visited states. A *tree* splits each state into parts, and stores each distinct part only once. A *flat
+//! table* stores every state whole. A *root* is the 64-bit value that identifies a state in either encoding. A *review* is a stop of
+//! the search at which the encoding is reconsidered. A stored state is *pending* while it may still be reached with fewer faults, and
+//! then *settled*.
 
 use std::sync::Arc;
 
@@ -79,7 +84,7 @@ fn choose(job: &Job, store: &Store) -> (Option<Encoding>, Option<usize>) {
         store.stored(),
     );
     let flat_until = |max_states: usize| match Flat::new(words, max_states, &job.budget) {
-        // The rest is for the batches that threads finish before they stop for the review.
+        // The last sixteenth of the table is left for the batches that threads finish before they stop for the review.
         Some(flat) => (
             Some(Encoding::Flat(flat)),
             Some(max_states - max_states / 16),
@@ -105,7 +110,7 @@ pub(super) struct Translator {
     from: Arc<Encoding>,
     to: Arc<Encoding>,
     batch: Columns,
-    /// For the old and for the new encoding.
+    /// The buffers for the old encoding and for the new encoding.
     scratch: (Scratch, Scratch),
 }
 

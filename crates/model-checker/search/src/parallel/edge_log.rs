@@ -2,6 +2,11 @@
 //! then need not compute successors again.
 //!
 //! States have no numbers yet, so the log holds roots. It is given up if it would take too much of the memory.
+//!
+//! A *root* is the compressed form of a stored state, and a *batch* is up to 256 states that are expanded together. The *cost* of a
+//! state is the number of faults and then of steps on its cheapest path. An *acceptance condition* describes the loops that violate a
+//! liveness property, in terms of *facts* (bits that describe a state) and *marks* (bits that describe a transition). Such a loop never
+//! contains a fault. A *self-loop* is a transition from a state to itself.
 
 use fencepost_document::collections::OrderBy;
 use fencepost_semantics::next_state::TransitionLabel;
@@ -38,7 +43,7 @@ pub(super) struct EdgeLog {
 /// The recorded transitions of a batch.
 pub(super) struct Block {
     pub(super) cost: Cost,
-    /// The states that have one.
+    /// The states of the batch that have a recorded transition.
     pub(super) sources: PackedRoots,
     /// For each transition, an index into `sources`.
     pub(super) from: Box<[u8]>,
@@ -46,7 +51,7 @@ pub(super) struct Block {
 }
 
 impl EdgeLog {
-    /// The log of all workers, unless one has none.
+    /// Joins the logs of all workers. Returns `None` if any worker has no log.
     pub(super) fn join(logs: Vec<Option<EdgeLog>>) -> Option<EdgeLog> {
         let (mut blocks, mut claims) = (Vec::new(), Vec::new());
         for log in logs {
@@ -139,6 +144,7 @@ impl Recorder {
         if self.from.is_empty() {
             return Some(self);
         }
+        // Keep only the states that have a recorded transition. `indices` maps an index in the batch to an index among those states.
         let (mut is_source, mut indices) = ([false; BATCH], [0_u8; BATCH]);
         self.from
             .iter()
@@ -187,8 +193,11 @@ pub(super) struct Repeatable(Vec<Restriction>);
 /// The part of a condition that concerns each single transition.
 #[derive(Clone, Copy)]
 struct Restriction {
+    /// The facts that every state of the loop must have.
     with: u64,
+    /// The facts that no state of the loop may have.
     without: u64,
+    /// The marks that no transition of the loop may have.
     never: u32,
 }
 
@@ -202,6 +211,7 @@ impl Restriction {
 
 impl Repeatable {
     pub(super) fn new(job: &Job) -> Repeatable {
+        // A transition is kept if any restriction allows it, so a restriction that implies another restriction is redundant.
         let mut weakest: Vec<Restriction> = Vec::new();
         for condition in &job.system.checks().acceptance {
             let new = Restriction {

@@ -1,5 +1,10 @@
 //! Successor generation followed by symmetry reduction, on packed states. Transition order is
 //! preserved.
+//!
+//! To *expand* a state is to compute its transitions. States that differ only in the names of identical clients or servers form
+//! an *orbit*, and symmetry reduction replaces each state by a *representative* of its orbit. A *selection* lists the indices of some
+//! states in a batch. A *self-loop* leads back to its own state. *Facts* are the bits of a state that liveness properties test, and
+//! an *urgency condition* keeps time from passing while it holds.
 
 use fencepost_semantics::next_state::TransitionLabel;
 
@@ -65,6 +70,7 @@ impl Expander {
         let exceptions = successors.expand(states, selection, &keeps, transitions);
         reduce_and_visit(transitions);
         let mut errors = Vec::new();
+        // The cache could not give the transitions of these states. Each state has an error, or must be expanded without the cache.
         for (index, error) in exceptions {
             match error.map_or_else(
                 || successors.expand_uncached(states, index, &keeps, transitions),
@@ -115,6 +121,7 @@ impl Expander {
     }
 }
 
+/// Returns the cost of a path after one more transition with this label.
 #[inline]
 pub(super) fn after(cost: Cost, kind: TransitionLabel) -> Cost {
     Cost {

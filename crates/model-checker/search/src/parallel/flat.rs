@@ -2,6 +2,9 @@
 //!
 //! A state costs one lookup here, and in a [tree](super::tree) one for each part that has changed. But the table stores
 //! every word of every state, so [`super::conversion`] decides when a search may use it.
+//!
+//! A state is a fixed number of 64-bit words. To *intern* a state is to look up its index, and to add the state if it is new.
+//! To *unfold* an index is to read its state.
 
 use std::fmt::Debug;
 use std::ops::Range;
@@ -18,6 +21,7 @@ use crate::Limit;
 #[derive(Debug)]
 pub(super) struct Flat {
     words: usize,
+    /// The table, and the claim that charges its memory to the search's limit.
     table: RwLock<(Box<dyn Table>, Claim)>,
 }
 

@@ -4,6 +4,10 @@
 //! A loop has no fault, so its states need equally many faults. The threads therefore search each such *layer* of the
 //! [`EdgeLog`] independently: they [`trim`] it, and decompose what is left into strongly connected components. Without a
 //! log, one thread computes the transitions again.
+//!
+//! A liveness property is violated by a loop that repeats forever, and an *acceptance condition* describes such loops. A state
+//! is *recurrent* if it lies on a cycle. Each stored state has a compressed form (its *root*) and a *number* in the `Space`. A *node* is
+//! the index of a state in a smaller graph that has only some of the states. A `Claim` charges memory to the search's limit.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -58,6 +62,7 @@ pub(super) fn recurrent_states(space: &Space, log: Option<EdgeLog>) -> Result<Gr
     Ok(all)
 }
 
+/// Translates the transitions of a block from roots to state numbers.
 fn numbered(space: &Space, block: &Block) -> Result<Batch, Limit> {
     space.job.budget.check_time()?;
     let roots: Vec<_> = block.sources.roots().chain(block.targets.roots()).collect();
@@ -110,6 +115,7 @@ fn retain<T: Copy>(items: &mut Vec<T>, keeps: impl Fn(T) -> bool) {
 
 /// The states on a cycle of a layer. Each layer numbers its own nodes in the table.
 fn on_cycles(space: &Space, nodes: &NodeTable, layer: Vec<Batch>) -> Result<Groups, Limit> {
+    // `states` maps each node to its state. The nodes that batch `n` adds are `ends[n]..ends[n + 1]`.
     let (budget, mut states, mut ends) = (&space.job.budget, Vec::new(), vec![0]);
     let mut claim = Claim::new(budget);
     claim.add(3 * size_of::<u32>() * layer.iter().map(Vec::len).sum::<usize>())?;
@@ -123,6 +129,7 @@ fn on_cycles(space: &Space, nodes: &NodeTable, layer: Vec<Batch>) -> Result<Grou
         }
         ends.push(states.len());
     }
+    // All layers share the table, so a target's entry may be a node of another layer. Such an entry is ignored.
     let node = |state| {
         let is_own = |node: &u32| states.get(*node as usize) == Some(&state);
         nodes.get(state).filter(is_own)

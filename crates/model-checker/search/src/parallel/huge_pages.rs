@@ -12,13 +12,14 @@ use crate::Limit;
 
 #[derive(Debug)]
 pub(super) enum Pages {
+    /// Words on the heap, and the number of bytes that are used.
     Heap(Box<[u64]>, usize),
     /// An anonymous mapping, committed on first use, and the part of it that is used.
     Mapped(MmapMut, Range<usize>),
 }
 
-/// Mappings return to the OS when freed. On the heap, a grown table would leave a hole too small to
-/// reuse.
+/// Memory of at least this many bytes is mapped, because a mapping returns to the OS when it is freed. On the heap, a grown table would
+/// leave a hole too small to reuse.
 const MMAP_THRESHOLD: usize = 1 << 16;
 
 const HUGE_PAGE: usize = 2 << 20;
@@ -45,7 +46,8 @@ impl Pages {
             words.resize(count, 0);
             return Ok(Pages::Heap(words.into_boxed_slice(), bytes));
         }
-        // Huge pages must be aligned. The rest after the last whole one gets small pages.
+        // Huge pages must be aligned, so the mapping is padded and `first` is its first aligned offset. The rest after the last whole
+        // huge page gets small pages.
         let huge = bytes / HUGE_PAGE * HUGE_PAGE;
         let padding = huge.min(HUGE_PAGE);
         let map = MmapMut::map_anon(bytes.saturating_add(padding)).map_err(|_| Limit::NoMemory)?;

@@ -4,6 +4,10 @@
 //! process, so does each of those commands, and the transition cache rarely hits. The plan therefore caches such commands
 //! without the condition, and the search runs the condition as a [`Circuit`] on the targets in which its slots have changed.
 //! The resulting states are exactly those that the whole commands lead to.
+//!
+//! A *command* is a guarded rule of the compiled model, and a *slot* is one of its variables. The *transition cache* stores a command's
+//! effect under the values of the slots that it reads. The *target* of a transition is the state that it leads to. A circuit evaluates
+//! the condition in many states at the same time, and each of these states has one *lane*.
 
 use fencepost_compiler::ir::{Circuit, LANES, Lanes, System};
 
@@ -103,6 +107,7 @@ impl Invariant {
                     *word = *word & kept | u64::from(value.cast_unsigned()) << field.shift;
                 }
             };
+            // The condition's own slots are overwritten. Its violations are added to those that the target already has.
             for (slot, values) in effects.writes() {
                 store(slot, values, false);
             }

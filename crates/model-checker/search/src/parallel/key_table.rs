@@ -1,6 +1,9 @@
 //! One table of the transition cache: a map from [`Key`]s to numbers other than 0.
 //!
 //! Any number of threads may read a table while one adds to it. A full table stays as it is, and a larger copy replaces it.
+//!
+//! The *transition cache* stores the effect of a rule of the model under a *key*, which consists of the bits of a state that the rule
+//! reads. Keys are passed for a whole batch of states, with one column for each word of the key, and a *position* selects one key.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering::{Relaxed, SeqCst};
@@ -25,7 +28,7 @@ pub(super) enum KeyTable {
     },
 }
 
-/// A lease of 10,000 ticks and its owner need 16 bits.
+/// Keys below this value use a dense table. A lease of 10,000 ticks and its owner need 16 bits, so they fit.
 const MAX_DENSE_KEY: u64 = 1 << 17;
 
 /// Tables with fewer entries are kept sparse, so that most lookups need one probe.
@@ -118,6 +121,7 @@ impl KeyTable {
                 capacity,
                 len,
             } => {
+                // The table grows when one in `spread` of its entries is filled.
                 let spread = if *capacity < MAX_SPARSE_CAPACITY {
                     8
                 } else {

@@ -3,6 +3,11 @@
 //! A state's owner is a hash of the slots that groups of several clients or servers read, and that rarely change. Most
 //! transitions then stay in one process, whose transition cache and tree need only a part of the values.
 //! Long timers are better still, since a tick seldom changes their high bits.
+//!
+//! A *slot* is one variable of the compiled model, and a *group* is a guarded rule that reads and writes slots. The word *owner* has
+//! two uses here. The owner of a state is the process that stores it. The `Owner` of a slot is the client or server that the slot
+//! belongs to, and the first slot that a group's guard tests (in `needs`) gives the owner of the group. A *tick* is the transition that
+//! advances time.
 
 use fencepost_semantics::next_state::{NextState, Owner};
 
@@ -11,6 +16,7 @@ use super::word::hash;
 
 #[derive(Debug)]
 pub(super) struct Locality {
+    /// The bits of a packed state that are hashed to choose its process.
     partition_mask: Vec<u64>,
 }
 
@@ -44,6 +50,7 @@ impl Locality {
             .filter_map(|group| group.needs.first());
         let needed: Vec<u16> = needed.map(|(slot, _)| *slot).collect();
         let count = |mask: &[u64]| mask.iter().map(|bits| bits.count_ones()).sum::<u32>();
+        // Try the candidates from the best locality to the worst, until a candidate has enough bits.
         let mut partition_mask = long_timers(system, packing);
         if count(&partition_mask) < MIN_PARTITION_BITS {
             partition_mask = packing.mask(shared.iter().filter(|slot| is_steady(system, **slot)));
@@ -85,8 +92,8 @@ fn long_timers(system: &dyn NextState, packing: &Packing) -> Vec<u64> {
     mask
 }
 
-/// Whether at most half of its owner's groups write a slot. Partitioning on one that changes at
-/// every step would send every successor to another process.
+/// Whether at most half of the groups of a slot's owner write the slot. Partitioning on a slot that changes at every step would send
+/// every successor to another process.
 fn is_steady(system: &dyn NextState, slot: u16) -> bool {
     let slots = system.slots();
     let owner = slots[usize::from(slot)].owner;

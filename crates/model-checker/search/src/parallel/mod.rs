@@ -8,6 +8,11 @@
 //! - Counterexamples: `paths` (safety), `graph`, `recurrent` and `cycles` (liveness, from the `edge_log`) run after exploration.
 //!
 //! The counts and counterexamples of a complete search do not depend on the number of workers.
+//!
+//! A state is a vector of small integers, called *slots*. Its *cost* is the number of faults and then of steps on its cheapest path.
+//! A *representative* is the one state that is stored for a set of equivalent states, such as states that differ only in the names of
+//! clients. A `Job` is everything that the threads of one search share, and has nothing to do with `--job`. Its `Goal` says when the
+//! search may end and which counterexamples it builds.
 
 mod budget;
 pub mod cluster;

@@ -3,6 +3,11 @@
 //! Only equality and order of these values matter, so after each transition the live values of a
 //! class are renumbered consecutively. A weak slot keeps no value alive, and is cleared when its
 //! value dies.
+//!
+//! For example, the fencing tokens 3, 7 and 7 become 0, 1 and 1, which keeps the number of states finite. The new number of a value is
+//! its *rank*. A *slot* is one variable of the compiled model, and a value is *live* while a slot that is not weak holds it. A *class*
+//! is a set of values that are ranked together: either the counter for one key, or one *pool* of unique ids. A slot stores the class
+//! and the number together, as `offset + (class - first class) * stride + number`.
 
 use std::collections::BTreeMap;
 use std::ops::{Range, RangeInclusive};
@@ -16,7 +21,7 @@ use super::pack::narrow;
 pub(super) struct RankedSlot {
     pub(super) slot: u16,
     pub(super) coding: Coding,
-    /// False for weak slots.
+    /// Whether the slot keeps its value alive. This is false for weak slots.
     pub(super) keeps: bool,
 }
 
@@ -28,7 +33,7 @@ pub(super) struct Coding {
     offset: u16,
     /// The distance between keys or pools.
     stride: u16,
-    /// Ids start at 1.
+    /// Whether the slot holds ids instead of counters. Ids start at 1.
     is_id: bool,
 }
 
@@ -40,6 +45,7 @@ pub(super) struct Number {
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Normaliser {
+    /// The slots that hold a counter or an id.
     pub(super) named: Vec<RankedSlot>,
     /// Number of classes: the keys of counters first, then id pools.
     pub(super) classes: usize,

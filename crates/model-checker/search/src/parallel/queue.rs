@@ -1,4 +1,7 @@
 //! FIFO queue of state roots, packed in chunks that are charged to the memory budget.
+//!
+//! A *root* is the 64-bit value that identifies a stored state. It has two 32-bit *halves*, which are indices into tables and are
+//! usually small, so a chunk stores only the bits that its roots need.
 
 use std::collections::VecDeque;
 
@@ -10,7 +13,9 @@ use crate::Limit;
 
 #[derive(Debug, Default)]
 pub(super) struct Queue {
+    /// The older roots, in chunks of exactly `BATCH` roots.
     full: VecDeque<PackedRoots>,
+    /// The newest roots, which do not fill a chunk yet.
     last: Vec<Root>,
 }
 

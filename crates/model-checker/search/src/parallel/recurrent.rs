@@ -3,6 +3,11 @@
 //!
 //! A loop stays in one of the components that were found there, so only transitions within such a *group* are kept.
 //! Most groups are small, and most conditions can be ruled out in them without a search.
+//!
+//! A liveness property is violated by a loop that repeats forever, and an *acceptance condition* describes such loops in terms
+//! of *marks* (bits that describe a transition) and *facts* (bits that describe a state). A state is *recurrent* if it lies on a cycle. A
+//! state is given by its number in the `Space` of all stored states, and its *node* is its index among the recurrent states. The nodes
+//! of a group are consecutive.
 
 use std::iter::repeat_n;
 use std::ops::Range;
@@ -29,7 +34,7 @@ pub(super) struct Recurrent {
 }
 
 impl Recurrent {
-    /// The nodes are the positions of the states.
+    /// Computes the graph on these states. The node of a state is its position in `states`.
     pub(super) fn new(space: &Space, Groups { states, sizes }: Groups) -> Result<Recurrent, Limit> {
         let nodes = NodeTable::new(space, &states)?;
         let share = states.len().div_ceil(space.job.threads).max(4 * BATCH);

@@ -3,6 +3,11 @@
 //! A cached transition changes the slots that it reads by masks. If it renames counters or ids, the other slots are
 //! translated through a table. That table depends on which values those slots keep alive, so the set of these values
 //! extends the cache key.
+//!
+//! Only the order of counters and ids matters, so after a transition the values that are still in use (*alive*, or *live*)
+//! are *renamed* to consecutive numbers, their *ranks*. A *class* is a set of values that are ranked together. A *slot* is one variable of
+//! the compiled model, and its *field* is its place in the packed state. A *weak* slot does not keep its value alive. A `Coding` says
+//! how a slot stores a class and a number. `normalise.rs` does the same renaming on unpacked states.
 
 use std::collections::HashMap;
 
@@ -34,7 +39,7 @@ pub(super) struct RankedFields {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct RankedField {
     pub(super) field: Field,
-    /// False for weak slots.
+    /// Whether the slot keeps its value alive. This is false for weak slots.
     pub(super) keeps: bool,
     /// The position of its value 0 in [`RankedFields::values`].
     first: usize,
@@ -45,7 +50,8 @@ pub(super) struct RankedField {
 impl RankedFields {
     pub(super) fn new(system: &dyn NextState, packing: &Packing, names: &Normaliser) -> Self {
         let (mut fields, mut values, mut firsts) = (Vec::new(), Vec::new(), HashMap::new());
-        // From the last class on, so that the pools of ids, which all their slots can hold, share a word.
+        // The classes are laid out in reverse order, so that the pools of ids share a word. Each slot for ids can hold an id of any
+        // pool.
         let position = |class: u16| super::pack::narrow(names.classes) - 1 - class;
         for named in &names.named {
             let max = system.slots()[usize::from(named.slot)].most;
@@ -113,7 +119,8 @@ impl RankedFields {
         }
     }
 
-    /// Whether the set at a position tells all its values apart.
+    /// Whether the set at a position distinguishes all its values. It does unless the last bit of a class is set, which stands for all
+    /// higher values.
     pub(super) fn is_exact(sets: &[Column<u64>], position: usize) -> bool {
         let last_bits = u64::MAX / ((1 << MAX_RANKS) - 1) * (1 << (MAX_RANKS - 1));
         sets.iter().all(|it| it[position] & last_bits == 0)
@@ -133,7 +140,7 @@ impl RankedFields {
 #[derive(Clone, Debug)]
 pub(super) struct Renamings {
     tables: SharedLists<u16>,
-    /// The starts of those that this clone has computed.
+    /// For each list of live values that this clone has seen, the start of its table in `tables`.
     starts: HashMap<Ranks, usize, FixedState>,
 }
 

@@ -1,4 +1,8 @@
 //! Finds the successors of a stored state, given by its number, by computing its transitions again.
+//!
+//! The search does not keep all transitions, so building a counterexample needs to compute them again. The `Space` numbers the stored
+//! states, and a *root* is the compressed form of a state. A transition's *label* has its faults and its liveness marks, and
+//! the *facts* of a state are the bits that liveness properties test. A *self-loop* leads back to its own state.
 
 use fencepost_semantics::next_state::TransitionLabel;
 
@@ -106,6 +110,7 @@ impl<'a> StoredSuccessors<'a> {
         &self.facts[..numbers.len()]
     }
 
+    /// Expands the waiting states as one batch, and visits their transitions.
     fn flush(
         &mut self,
         self_loops: SelfLoops,

@@ -8,7 +8,7 @@ use fencepost_trace::escape::printable;
 
 use crate::tables::harm_table::HarmTable;
 
-/// Indented, because no text can end such a block, as it could a fenced one.
+/// Formats text as an indented code block. Text can end a fenced block early, but it cannot end an indented block.
 pub fn code_block(text: &str) -> String {
     let lines = text.lines().map(|it| format!("    {}", printable(it)));
     lines.map(|it| it.trim_end().to_owned() + "\n").collect()
@@ -47,7 +47,7 @@ pub(crate) fn harm_table(harms: &HarmTable) -> String {
     paragraph(&harms.assumptions) + &table(&harms.lines()) + &paragraph(&harms.hint)
 }
 
-/// The first line has the headings.
+/// Formats a table. The first line has the headings.
 pub(crate) fn table(lines: &[Vec<impl AsRef<str>>]) -> String {
     let mut rows = Vec::from_iter(lines.iter().map(|line| {
         let cells = Vec::from_iter(line.iter().map(|cell| escaped(cell.as_ref())));
@@ -71,6 +71,7 @@ pub(crate) fn problem(block: &Block, diagram: Option<String>) -> String {
         let groups = items.chunk_by(|one, next| one.is_code() && next.is_code());
         for (index, group) in groups.enumerate() {
             let lines = Vec::from_iter(group.iter().map(Item::text)).join("\n");
+            // The spacing depends on whether the group is code, and on whether it directly follows the field's label (index 0).
             text += &match (group[0].is_code(), index) {
                 (true, 0) => format!("\n\n{}", code_block(&lines)),
                 (true, _) => format!("\n{}", code_block(&lines)),
@@ -96,7 +97,7 @@ pub(crate) fn with_heading(name: &str, problems: String) -> String {
     }
 }
 
-/// As [`escaped`], but quoted code stays code, if its backticks are in simple pairs. Not for a table.
+/// Escapes text like [`escaped`], but keeps quoted code as code if its backticks come in simple pairs. Do not use it in a table.
 pub(crate) fn prose(text: &str) -> String {
     if text.contains("``") || text.matches('`').count() % 2 == 1 {
         return escaped(text);
@@ -107,7 +108,7 @@ pub(crate) fn prose(text: &str) -> String {
     Vec::from_iter(parts.map(|(part, escape)| escape(part))).join("`")
 }
 
-/// For the middle of a line.
+/// Escapes the characters that Markdown treats as markup in the middle of a line.
 pub(crate) fn escaped(text: &str) -> String {
     let mut escaped = String::new();
     for character in printable(text).chars() {

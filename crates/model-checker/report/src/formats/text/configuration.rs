@@ -1,4 +1,8 @@
-//! The text report on one configuration, up to its tables of faults and its closing block.
+//! Prints the first part of the text report on one configuration, which is a model with one variant and one set of overrides.
+//!
+//! This part has the heading, the verdicts and the counterexamples. The caller adds the tables of faults and the *closing block*, which
+//! is the final summary with the result, the cause and the fix. `Detail` says how verbose this part is, and what follows it. An *empty
+//! check* has nothing to check. Code is *never taken* if no execution reaches it.
 
 use std::fmt::Write as _;
 
@@ -58,6 +62,7 @@ fn verdicts(check: &CheckResult, options: &ReportOptions, detail: Detail, verbos
     }
     text += &warning::about_code(&[check], options);
     text += &warning::section(check, options);
+    // If the closing block says what the searches have covered, this part does not repeat it.
     let is_in_block = detail != Detail::Standalone && reach::has_bounds(check);
     let mut summary = Vec::new();
     if !is_in_block && (verbose || !reach::is_exhaustive(check)) {

@@ -1,4 +1,8 @@
 //! The text report of `check`. It has two parts for each subject, so that the verdicts are printed before the advice is ready.
+//!
+//! A *subject* is one part of a report, such as a model, a storage or a file of jobs. The *advice* is everything that cannot change the
+//! exit code, such as a suggested fix. The *closing block* is the final summary, with the result, the cause and the fix. With
+//! `--storage`, an *early table* of what each fault does to the data can be printed even before the verdicts.
 
 pub(crate) mod configuration;
 mod parts;
@@ -87,7 +91,7 @@ pub fn verdicts(
     }
 }
 
-/// The second part: the tables of faults, the work, and the closing block of one configuration.
+/// Renders the second part: the tables of faults, the statistics of the searches, and the closing block of one configuration.
 pub fn advice(subject: Subject<'_>, options: &ReportOptions, verbose: bool) -> String {
     let tables = |checks: &[CheckResult], of_storage: Option<String>| {
         let tried = checks

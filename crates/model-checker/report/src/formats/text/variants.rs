@@ -1,4 +1,8 @@
 //! The text report on the variants of a model.
+//!
+//! A *variant* is a named set of settings in a model file, together with the verdicts that the file expects for them. A `row` is the
+//! result of one property. A *tone* selects the colour of a text. A *vacuous gap* is a proof that keeps the check from passing, because
+//! the situation that its property is about never occurs.
 
 use std::fmt::Write as _;
 
@@ -22,6 +26,7 @@ use crate::tables::{variant_list, variant_table};
 
 /// "as expected in 9 of 9 variants", and its tone.
 fn expectations(variants: &[&CheckResult]) -> (Tone, String) {
+    // Among variants with the same conclusion, a failure that is caused only by warnings ranks lower.
     let severity = |it: &CheckResult| (it.conclusion(), !it.fails_by_warnings());
     let worst = variants.iter().max_by_key(|it| severity(it));
     let worst = worst.unwrap_or(&variants[0]);
@@ -41,7 +46,8 @@ fn expectations(variants: &[&CheckResult]) -> (Tone, String) {
     (tones.fold(Tone::Good, Ord::max), result)
 }
 
-/// What breaks the lock and what repairs it. The expectations come first only if they decide the exit code.
+/// Words the opening, which says what breaks the lock and what repairs it. If a variant does not pass, the opening compares the
+/// verdicts with the expectations instead, because the expectations then decide the exit code.
 fn opening(variants: &[&CheckResult], is_only_model: bool, paint: Paint, verbose: bool) -> String {
     let paragraph = |text: &str| wrapped(&printable(text), "", "  ");
     let painted = |tone: Tone, text: &str| paint.by_result(tone, &paragraph(text));
@@ -156,7 +162,7 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, verbose: bool) -
         + &empty_check(check, "    ", options)
 }
 
-/// The line of a variant that a failing verdict disagrees with, or the line that it lacks.
+/// Points to the expectation in the model file that a failing verdict contradicts, or suggests the expectation that is missing.
 fn unexpected_verdict(row: &PropertyResult, options: &ReportOptions) -> Option<String> {
     let (line, text) = match row.status {
         Status::Unexpected(expected) => (expected.line, verdict::sentence(row)),

@@ -1,4 +1,9 @@
-//! The dataflow as a search uses it. Every wait ends with an error if a peer is lost.
+//! Exchanges states and values among the processes of a cluster. Every wait ends with an error if another process (a *peer*) is lost.
+//!
+//! The messages travel through the *dataflow*, which divides them into *epochs*. A process *closes* an epoch when it has nothing more
+//! to send, and the epoch ends once every process has closed it and its messages have arrived. A broadcast takes one epoch, and so does
+//! each *level* of the search, which is the set of states that need the same number of faults and steps. A peer is *out of step* if it
+//! sends a kind of message that this process does not expect.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -35,9 +40,9 @@ impl Channel {
         (self.peers.cluster.process, self.peers.cluster.hosts.len())
     }
 
-    /// Sends states of the current level, and passes on those that have arrived, with their faults.
-    /// If `is_last`, this process has no more to send, and waits for a message. Returns whether the
-    /// level has ended.
+    /// Sends states of the current level, each payload to the process with the given index. The states that have arrived are passed to
+    /// `store`, with the number of faults of their transitions. With `is_last`, this process has no more to send, and waits for a
+    /// message. Returns whether the level has ended.
     pub(in crate::parallel) fn exchange(
         &mut self,
         outgoing: Vec<(usize, Payload)>,
@@ -60,7 +65,7 @@ impl Channel {
         self.check_peers().map(|()| false)
     }
 
-    /// Sends a value to all processes, and returns that of each, in their order.
+    /// Sends a value to all processes, and returns the value of each process, in the order of the processes.
     pub(in crate::parallel) fn broadcast<T: Serialize + DeserializeOwned>(
         &mut self,
         value: &T,
@@ -87,12 +92,12 @@ impl Channel {
         }
     }
 
-    /// Tells all that this process will start no further search.
+    /// Tells all processes that this process will start no further search.
     pub(super) fn announce_end(&self) {
         self.send_to_all(&Payload::Finished);
     }
 
-    /// Waits until every process has said so, and hence has received everything.
+    /// Waits until every process has announced its end, and hence has received everything.
     pub(super) fn await_end(&mut self) -> Result<(), Failure> {
         for _ in 0..self.peers.cluster.hosts.len() {
             while !matches!(self.wait()?, Event::Message(_, Payload::Finished)) {}
@@ -113,7 +118,7 @@ impl Channel {
         self.wait()
     }
 
-    /// What a peer has sent before it left still arrives, since that may say why it left.
+    /// Waits for the next event. A message that a peer sent before it left is still delivered, because it may say why the peer left.
     fn wait(&mut self) -> Result<Event, Failure> {
         loop {
             let health = self.check_peers();

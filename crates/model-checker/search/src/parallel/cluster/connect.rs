@@ -13,6 +13,7 @@ use super::handshake::{
 use super::listener::{Incoming, Listener};
 use crate::{Cause, Failure, Limit, Limits};
 
+/// The connections of this process to all other processes of the cluster (its *peers*).
 pub(super) struct Mesh {
     /// One connection per process; `None` for this one.
     pub(super) heartbeats: Vec<Option<TcpStream>>,
@@ -32,7 +33,7 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
 const NOTICE_DELAY: Duration = Duration::from_secs(1);
 
-/// Connects to all peers. If that is slow, calls `notice` once with the missing one.
+/// Connects to all peers. If that is slow, it calls `notice` once with a message that names a missing peer.
 pub(super) fn meet(
     cluster: &Cluster,
     threads: usize,
@@ -71,6 +72,7 @@ pub(super) fn meet(
     Ok(builder.mesh)
 }
 
+/// Whether the peer has closed this connection. A peek that succeeds with zero bytes means the end of the stream.
 fn has_left(heartbeat: &TcpStream) -> bool {
     let peeked = heartbeat
         .set_nonblocking(true)
@@ -98,7 +100,7 @@ impl MeshBuilder<'_> {
         peers.find(|peer| self.mesh.heartbeats[*peer].is_none() || self.mesh.data[*peer].is_none())
     }
 
-    /// A peer that disconnects early has printed an error of its own.
+    /// Fails if a peer has disconnected during start-up. Such a peer has printed an error of its own.
     fn check_nobody_has_left(&self) -> Result<(), Failure> {
         let heartbeats = self.mesh.heartbeats.iter().enumerate();
         let mut mesh =

@@ -3,6 +3,10 @@
 //! All processes go through their levels backwards. A state is *marked* if it is a goal, or if a transition leads to a
 //! state that is marked with the resulting cost. Every process learns the hashes of the marked states, and process 0 gets
 //! the states, on which [`paths`](crate::parallel::paths) runs as usual. A collision of hashes only adds a state.
+//!
+//! In a cluster, each state is stored by one process, its *owner*, but only process 0 builds counterexamples. The *cost* of a state is
+//! the number of faults and then of steps on its cheapest path, and a *level* is the set of states of one cost. A *goal* is a state
+//! with a model error, or a cheapest state that violates a property. A *root* is the compressed form of a stored state.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -87,7 +91,9 @@ impl Marks<'_> {
         threads::each(roots.chunks(share), |roots| self.among(cost, roots)).concat()
     }
 
+    /// Returns the marked states among these states of one cost, concatenated.
     fn among(&self, cost: Cost, roots: &[Root]) -> Vec<u64> {
+        // `summary.first` maps the bit of each violated property to the cost of its cheapest violation.
         let first = self.summary.first.iter().filter(|it| *it.1 == cost);
         let goals: u16 = first.map(|(bit, _)| 1 << bit).sum();
         let failed = self

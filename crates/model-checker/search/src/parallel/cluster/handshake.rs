@@ -27,7 +27,7 @@ pub(super) struct Handshake {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Purpose {
     Heartbeat,
-    /// The connection that timely gets.
+    /// The connection that carries the search's data, through the library `timely`.
     Data,
 }
 

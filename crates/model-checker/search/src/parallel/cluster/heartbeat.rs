@@ -56,7 +56,8 @@ impl Peers {
         })
     }
 
-    /// A peer that leaves while another is silent has only given up on that one sooner.
+    /// Records that a peer is lost. If some peer has been silent for more than half the timeout, the silent peer is blamed instead,
+    /// because the peer that left has only given up on it sooner.
     pub(super) fn lose(&self, peer: usize, how: &str) {
         let heard = threads::lock(&self.heard).clone().into_iter();
         let longest = heard.map(|(peer, time)| (time.elapsed(), peer)).max();
@@ -71,7 +72,7 @@ impl Peers {
         self.fail(Failure::new(Cause::Lost, message));
     }
 
-    /// Ends the session, and returns its argument.
+    /// Ends the session with this failure, unless the session is already over. Returns the failure.
     pub(super) fn fail(&self, failure: Failure) -> Failure {
         if self.exit_code().is_none() && !self.has_left.load(Ordering::SeqCst) {
             self.failure.get_or_init(|| failure.clone());
@@ -94,7 +95,7 @@ impl Peers {
         self.exit_code.get().copied()
     }
 
-    /// `exit_code` must be a single digit.
+    /// Sets the exit code that the heartbeat threads send to the peers. It must be a single digit.
     pub(super) fn send_exit_code(&self, exit_code: u8) {
         self.exit_code.get_or_init(|| exit_code);
     }

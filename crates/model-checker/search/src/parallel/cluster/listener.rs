@@ -72,7 +72,7 @@ impl Listener {
     }
 }
 
-/// Closing with unread data would reset the connection and lose the refusal.
+/// Sends a refusal. It reads first, because closing with unread data would reset the connection and lose the refusal.
 fn refuse(mut stream: TcpStream) {
     let _ = stream
         .set_nonblocking(true)

@@ -1,4 +1,9 @@
 //! Runs one search on all processes of a cluster.
+//!
+//! Each process stores a part of the states. The *cost* of a state is the number of faults and then of steps on its cheapest path, and
+//! a *level* is the set of states of one cost. After the exploration, process 0 fetches the states that it needs for the
+//! counterexamples. An *acceptance* condition describes the cycles that violate a liveness property. A `Job` is the input of one
+//! search, and is *void* if an assumption of the compiler has failed, so that the search will be repeated.
 
 use std::sync::Arc;
 
@@ -75,7 +80,8 @@ fn explore_all(job: &Job, channel: &mut Channel) -> Result<Explored, Failure> {
         .filter(|_| job.goal.builds_paths && !all.is_suspended);
     let errors = all.failed_states.iter().map(|failed| failed.cost);
     if let Some(last) = violations.chain(errors).max().filter(|_| !job.is_void()) {
-        // Only the first levels were kept, because a proof needs none.
+        // Only the first levels were kept, because a proof does not need any. If the paths need more levels, explore again up to the
+        // highest cost that is needed.
         if explored.levels.last().is_none_or(|(cost, _)| *cost < last) {
             drop(explored);
             explored = explore_to(job, channel, Some(last))?;
@@ -88,7 +94,7 @@ fn explore_all(job: &Job, channel: &mut Channel) -> Result<Explored, Failure> {
     Ok(explored)
 }
 
-/// The summary is that of all processes.
+/// Explores up to the cost `last`, or without such a limit if it is `None`. The summary in the result covers all processes.
 fn explore_to(job: &Job, channel: &mut Channel, last: Option<Cost>) -> Result<Explored, Failure> {
     let exploration = Exploration::new(job).run(job, Some(channel), last, &mut |_, _| false)?;
     let mut explored = exploration.finish();
@@ -106,7 +112,7 @@ fn explore_to(job: &Job, channel: &mut Channel, last: Option<Cost>) -> Result<Ex
     Ok(explored)
 }
 
-/// Everything that the processes must agree on. The initial state shows the layout.
+/// Describes everything that the processes must agree on. The initial state is included because it shows the layout of a state.
 fn subject(job: &Job) -> String {
     let (system, checks) = (&job.system, job.system.checks());
     let model = (

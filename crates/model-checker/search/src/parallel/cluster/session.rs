@@ -1,5 +1,7 @@
 //! A connected cluster: what its processes agree on, up to the final exit code.
 //! All processes must run the same sequence of searches.
+//!
+//! The other processes are this process's *peers*. Process 0 reports the results and chooses the exit code.
 
 use std::hash::BuildHasher;
 use std::sync::{Arc, Mutex};
@@ -148,10 +150,10 @@ pub fn agree_on_limits(session: &ClusterSession, limits: &mut Limits) -> Result<
     Ok(())
 }
 
-/// Compares a description of the models and properties among the processes.
+/// Checks that all processes have the same `subject`, which describes the models and properties, and the same symmetry reductions.
 ///
 /// # Errors
-/// If a peer has another, or other reductions, or is lost.
+/// If a peer has a different subject or different reductions, or is lost.
 pub fn require_same(
     session: &ClusterSession,
     subject: &str,

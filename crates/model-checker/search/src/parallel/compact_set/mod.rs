@@ -3,6 +3,10 @@
 //!
 //! Keys are hashed by a bijection, so membership is exact and growing is one sequential pass. The hash selects a home
 //! bucket of one cache line.
+//!
+//! The search uses this set for the states that it has visited. Each key has one flag. A key is *pending* if its state was reached
+//! through a fault and may still be reached more cheaply, and otherwise it is *settled*. A `Claim` charges the set's memory to the
+//! search's limit.
 
 mod layout;
 mod mix;
@@ -35,7 +39,7 @@ pub(super) enum Presence {
 /// The position of an entry, valid until the next insertion.
 pub(super) type Position = usize;
 
-/// A hash is multiplied by a number below 16 to find its bucket.
+/// The maximum width of a key. A hash is multiplied by a number below 16 to find its bucket, and the product must fit in 64 bits.
 pub(super) const MAX_KEY_BITS: u32 = 60;
 
 /// How many keys ahead a table is prefetched.
@@ -95,8 +99,8 @@ impl CompactSet {
         Some((self.mix.unmix(hash), is_pending))
     }
 
-    /// Inserts items, and writes what the set knew of each. `entry` gives an item's key, and whether it is pending. A key
-    /// stays pending until it is inserted as not pending.
+    /// Inserts items, and writes to `before` what the set knew of each. `entry` gives an item's key, and whether the key is pending. A
+    /// key stays pending until it is inserted as not pending.
     #[inline]
     pub(super) fn insert<T>(
         &mut self,
@@ -142,7 +146,7 @@ impl CompactSet {
         self.rebuild(layout, mix, |hash| mix.mix(wider(old.unmix(hash))), claim)
     }
 
-    /// Moves the entries to new buckets, of this layout if they fit.
+    /// Moves the entries to new buckets. It uses this layout if the entries fit, and otherwise a larger layout.
     #[cold]
     fn rebuild(
         &mut self,

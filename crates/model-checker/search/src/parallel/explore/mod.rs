@@ -8,6 +8,10 @@
 //! by locking every `worker`. In a single process a round is a level. In a cluster rounds are
 //! shorter. Between them, the leader sends and receives states without waiting, until the dataflow
 //! ends the level.
+//!
+//! The *cost* of a state is the number of faults and then of steps on its cheapest path. The *store* is the visited set, and a *root*
+//! is the compressed form of a state in it. At a *review*, the search stops to decide whether the store should change its encoding.
+//! The *edge log* records transitions for the search for loops that violate liveness. The *dataflow* connects the processes of a cluster.
 
 mod lane;
 mod leader;
@@ -51,7 +55,7 @@ struct Shared<'a> {
     process: (usize, usize),
     /// Each thread's worker, once it has started. The thread locks it while it takes part in a round.
     workers: Vec<OnceLock<Mutex<Worker>>>,
-    /// Each thread's work in this round. The others take from it when they have none.
+    /// Each thread's queued work in this round. A thread whose lane is empty takes work from the other lanes.
     lanes: Vec<Mutex<Lane>>,
     /// Whether some transition costs several faults. A pending state may then be found again more cheaply.
     has_multi_faults: AtomicBool,

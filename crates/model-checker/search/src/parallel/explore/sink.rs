@@ -1,6 +1,10 @@
 //! Where a worker puts the states that it finds: into the visited set, and into its queues if they are new.
 //!
 //! Roots wait in a buffer for each shard of the set. If a shard is locked, the worker goes on and tries again later.
+//!
+//! A *root* is the compressed form of a state, and a *shard* is a part of the visited set with its own lock. The *cost* of a state is
+//! the number of faults and then of steps on its cheapest path, and a *level* is the set of states of one cost. A state that was
+//! reached by a fault may still be reached more cheaply, so it is *pending*. It is *settled* once it is added to a level.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
@@ -98,6 +102,8 @@ impl Sink {
         shard.insert(buffer, &mut self.before)?;
         self.selected
             .resize(self.selected.len().max(buffer.len()), 0);
+        // Handle the roots in groups by the number of faults of their transitions. A root is queued if the set knew less than `known`
+        // about it, in the order absent, pending, settled.
         for count in 0..=buffer.iter().map(|it| it.1).max().unwrap_or(0) {
             // A pending state is queued again if this transition may be cheaper than its first.
             let known = if count == 0 || has_multi_faults {

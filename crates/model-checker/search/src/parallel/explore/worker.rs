@@ -1,4 +1,10 @@
 //! One thread's part of a round: it expands states, records violations and errors, and enforces limits.
+//!
+//! The *cost* of a state is the number of faults and then of steps on its cheapest path, and a *level* is the set of states of one
+//! cost. In a *round*, which the *leader* thread starts, the workers expand states of one level and fill the next level. A *lane* is
+//! one thread's queue of tasks, and a *root* is the compressed form of a stored state. The `Sink` stores the successors, the `Recorder`
+//! logs transitions for liveness properties, and the `TimeCheck` finds states in which time can never pass. At a *review*, the search
+//! stops to decide whether its store of states should change its encoding.
 
 use std::iter::repeat;
 
@@ -20,7 +26,7 @@ use crate::parallel::zeno::TimeCheck;
 use crate::plain_search::{Cost, guarded};
 use crate::{Limit, Progress, cancel, threads};
 
-/// No level is finished beyond this multiple of the limit on states.
+/// A search may exceed the limit on states in order to finish a level, but only up to this multiple of the limit.
 const MAX_EXCESS: usize = 8;
 
 /// Aligned so that workers share no cache line.
@@ -51,7 +57,7 @@ pub(super) struct Round {
     pub(super) filled: Cost,
     /// How many more batches the worker may expand.
     pub(super) batches: usize,
-    /// The states of other processes.
+    /// The number of states that the other processes of a cluster have stored.
     pub(super) foreign: u64,
     /// The size of this process's frontier.
     pub(super) waiting: usize,
@@ -81,6 +87,7 @@ impl Worker {
 
     /// Works until no lane has a task for it, or the store must be reviewed.
     pub(super) fn take_part(&mut self, shared: &Shared<'_>) {
+        // From the outside in, the three results report a cancellation, a panic, and a limit that the work itself has reached.
         match cancel::catch(|| guarded(|| self.work(shared), Vec::new)) {
             Ok(Ok(Ok(()))) => return,
             Ok(Ok(Err(limit))) | Err(limit) => self.summary.cut_off = Some(limit),
@@ -211,7 +218,7 @@ impl Worker {
         }
     }
 
-    /// The transitions since the last call. A log that was given up stays so.
+    /// Returns the transitions that were recorded since the last call. A log that was given up is not started again.
     pub(super) fn take_log(&mut self, job: &Job) -> Option<EdgeLog> {
         let log = self.recorder.take()?.into_log();
         self.recorder = Recorder::new(job);

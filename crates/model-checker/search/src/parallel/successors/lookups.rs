@@ -1,4 +1,10 @@
 //! Looks up selected states in the transition cache, and fills it on a miss.
+//!
+//! The *transition cache* stores the effect of some rules of the model (a *bundle*) under a *key*, which consists of the bits of a
+//! state that the rules read. Each result is a *list* of words, which is identified by its *start* in a shared array. On a miss, the
+//! `Learner` evaluates the rules to compute the list. A *selection* lists some states of a batch: an `index` counts in the batch, and a
+//! `position` counts in the selection. An *exception* is a state that has an error or cannot be cached. *Renaming* renumbers the
+//! counters and ids that are still in use (*alive*) consecutively.
 
 use std::collections::BTreeMap;
 
@@ -113,6 +119,7 @@ impl Lookups {
                 selection[position],
                 RankedFields::is_exact(&keys[key.words()..], position),
             );
+            // The list can be cached only if the key distinguishes all live values. `false` asks for all moves, even if they rename.
             let learn = |it: &mut Learner| Ok(is_exact && it.moves(bundle, false, list)?.is_some());
             record(
                 &mut self.exceptions,
@@ -129,7 +136,7 @@ impl Lookups {
     }
 }
 
-/// Returns whether there is a list to cache.
+/// Records the state as an exception unless its list was learned. Returns whether there is a list to cache.
 fn record(
     exceptions: &mut BTreeMap<u8, Option<ExpandError>>,
     index: u8,

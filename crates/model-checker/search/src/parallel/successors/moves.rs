@@ -2,6 +2,11 @@
 //!
 //! A move describes only what a transition changes: a keep mask and a flip mask for each word, then a trailer with the
 //! label and the renaming. A bundle's list in the cache is a header with the number of moves, then the moves.
+//!
+//! A *bundle* is a list of rules of the model whose transitions are cached together, and to *fire* it is to compute these transitions.
+//! A state is a list of 64-bit words, and a move turns each word into `word & keep ^ flip`. The *label* has the transition's faults and
+//! liveness marks. A *renaming* is a table that renumbers the counters and ids that are still in use. A *self-loop* leads back to its
+//! own state.
 
 use std::hint::select_unpredictable;
 
@@ -14,7 +19,7 @@ use crate::parallel::shared_lists::ZERO_LIST;
 use crate::parallel::transitions::Transitions;
 use crate::parallel::word::split;
 
-/// Instead of a header: look in [`Bundle::renaming_table`].
+/// This value replaces a header if the moves must be looked up in [`Bundle::renaming_table`].
 const RENAMES: u64 = 1 << 33;
 
 /// Set in a header if none of the moves changes anything.
@@ -38,7 +43,8 @@ pub(super) fn header(moves: &[u64], violated: &[u64]) -> u64 {
 /// Position of the renaming in a trailer.
 const RENAMING_SHIFT: u32 = 40;
 
-/// `None` if the renaming's number is too large.
+/// Encodes a trailer. The low 32 bits are the marks, the next 8 bits are the faults, and the rest is the renaming's number plus one, or
+/// 0 without a renaming. Returns `None` if that number is too large.
 pub(super) fn trailer(kind: TransitionLabel, renaming: Option<usize>) -> Option<u64> {
     let renaming = renaming
         .map_or(0, |it| it as u64 + 1)
@@ -92,6 +98,7 @@ impl Successors {
     ) {
         let (lists, words) = (self.lookups.cache.lists(), sources.len());
         for (&source, &start) in self.enabled.iter().zip(&self.starts) {
+            // The low half of the header, at `start`, is the number of moves.
             let mut at = start as usize + 1;
             for _ in 0..split(lists[at - 1]).0 {
                 let (masks, trailer) = lists[at..at + 2 * words + 1].split_at(2 * words);

@@ -1,4 +1,9 @@
-//! The tick in a batch of states: whether it is enabled, and its effect, each from cached parts.
+//! Computes the *tick*, which is the transition that advances time, for a batch of states.
+//!
+//! The tick is blocked in a state while an *urgency condition* holds, which means that something must happen before time can pass. A
+//! condition *recurs* if it can hold again without a tick in between. The effect of the tick consists of independent parts, each of
+//! which is cached as the bits that it *flips* in the packed state. The urgency conditions are cached too. A lookup gives the *start*
+//! of a cached list of words, and a start of at most `ZERO_LIST` is a list of zeros.
 
 use fencepost_semantics::next_state::TransitionLabel;
 
@@ -26,6 +31,8 @@ impl Successors {
         selection.retain(|_, index| is_due[usize::from(index)]);
     }
 
+    /// Removes from `self.enabled` the states in which an urgency condition holds. Only the conditions that `counts` accepts are
+    /// tested.
     fn remove_urgent(&mut self, counts: fn(&Urgency) -> bool, states: &Columns) {
         let Successors {
             plan,
@@ -64,6 +71,8 @@ impl Successors {
         }
     }
 
+    /// Adds the tick of each state in `self.enabled`. Each target begins as a copy of its source without the bits that record
+    /// violations.
     fn tick_enabled(&mut self, states: &Columns, out: &mut Transitions) {
         let Successors {
             plan,

@@ -1,4 +1,12 @@
 //! The keys by which clients and servers are sorted, for a batch of states.
+//!
+//! States that differ only in the names of identical clients or servers behave alike. Symmetry reduction sorts the clients and servers
+//! of each state, so that such states become equal and only one is stored. A key has 128 bits: a *head*, which is compared first, and
+//! a *tail*.
+//!
+//! A *cell* is the fields of a state that belong to one owner, such as a client or a pair of clients, and a *span* is a run of adjacent
+//! bits of a cell. A server's *column* is all its fields. A *reference* is a field whose value names a client or a server, and a *salt*
+//! is a constant that is mixed into a hash.
 
 use std::hint::select_unpredictable;
 
@@ -41,8 +49,8 @@ impl Keys {
     }
 }
 
-/// Concatenates values into keys. Unlike a hash, that rarely changes the order, and keeps the parts of sorted states few. What
-/// does not fit is hashed into the tail.
+/// Concatenates values into keys. Unlike hashing, concatenation rarely changes the order, and it keeps the number of distinct parts of
+/// sorted states small. The values that do not fit are hashed into the tail.
 struct Writer<'a> {
     states: &'a Columns,
     keys: &'a mut Keys,
@@ -98,8 +106,9 @@ impl Layout {
         }
     }
 
-    /// Writes keys that begin like the short ones, and end with a hash that no permutation of clients or servers changes. That
-    /// is the sum of those of the client's cells and of the references to it. References to nobody go to the last key.
+    /// Writes keys whose head is that of the short key, and whose tail is a hash that no permutation of clients or servers changes.
+    /// This hash is the sum of the hashes of the client's cells and of the references to the client. References to nobody are added to
+    /// the last key.
     pub(super) fn write_full_keys(&self, states: &Columns, keys: &mut [Keys]) {
         let (len, nobody) = (states.len, self.rows.len());
         keys.iter_mut().for_each(|keys| keys.clear(len));
