@@ -14,9 +14,9 @@ use crate::program::{
     Call, ClientKind, Code, DataId, Instruction, LossKind, Machine, Program, ServiceId,
 };
 
-/// Groups the values that a lock protects. For each group, the calls must not all fail. The first group has all values, and each
-/// further group has one value. Values with the same operations stay in one group, as the rows of a table do, because a call is
-/// rejected as a whole.
+/// Groups the values that a lock protects. For each group, the calls must not all fail. The first group has all values, and the
+/// further groups separate the values from each other. Values with the same operations stay together, as the rows of a table do,
+/// because a call is rejected as a whole.
 #[must_use]
 pub fn value_groups(program: &Program, values: Vec<DataId>) -> Vec<Vec<DataId>> {
     let mut groups = BTreeMap::<_, Vec<_>>::new();

@@ -18,7 +18,7 @@ use crate::layout::Shape;
 
 impl Builder<'_> {
     /// Lowers the assignment of a client to a grant field. `durations` are the length of the lease and the length promised to the
-    /// client. If `joins` is true, the monitors observe `Joined` instead of a grant.
+    /// client. If `joins` is true, the server replicates a live lease of another server instead of making a new grant.
     pub(super) fn grant(
         &mut self,
         scope: &Scope,

@@ -35,8 +35,11 @@ pub enum Edit {
     AddVersion,
     /// Adds `with token`, a fencing token, to a write.
     AddToken,
+    /// Adds `with token` to a read.
     AddReadToken,
+    /// Removes `from replica` from a read.
     ReadPrimary,
+    /// Turns `try lock` into `lock`.
     WaitForLock,
     /// Gives each entry of the cache a lifetime.
     ExpireEntries,
@@ -54,6 +57,7 @@ pub enum Edit {
     FinishLast,
     /// Moves a call that may be lost behind the last change, which then decides whether the call is made.
     CallLast,
+    /// Puts `delete cache` after the last change of a cached row.
     DeleteAfterWrite,
     /// Takes nested locks in the order of their keys.
     SortKeys,
