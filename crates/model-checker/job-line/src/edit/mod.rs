@@ -39,7 +39,7 @@ pub enum Edit {
     AddReadToken,
     /// Removes `from replica` from a read.
     ReadPrimary,
-    /// Turns `try lock` into `lock`.
+    /// Turns `try lock` into `lock`, in a job that handles messages.
     WaitForLock,
     /// Gives each entry of the cache a lifetime.
     ExpireEntries,
