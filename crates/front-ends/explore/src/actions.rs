@@ -1,7 +1,12 @@
-//! The actions that both pages offer in a state: its enabled events, then its shortcuts.
+//! Lists and executes the actions that a user can choose in a state, on the timeline page and in stateright's Explorer. A state
+//! offers its enabled events, followed by its shortcuts.
 //!
-//! A timed state lists only two of its delays, and a timed counterexample can be too long for a URL. So each wait
-//! and each run of repeated steps in a counterexample becomes a *shortcut*: one action of the state where it starts.
+//! A *timed* model has real durations. Its states list only two of their possible delays, and its counterexamples can be too long
+//! for a URL. So each wait and each run of repeated steps in a counterexample (an *episode*) becomes a *shortcut*: a single action
+//! of the state where it starts.
+//!
+//! A *trace* is a replayed execution. The *product* is the model with the monitors of the check's first search, and defines the
+//! states that the pages show. A `Position` is a state of that product, with what the other searches have *observed* on the way.
 
 use std::sync::Arc;
 
@@ -31,7 +36,7 @@ impl Content {
             .collect()
     }
 
-    /// `None` on a model error.
+    /// Returns the position after the action, or `None` on a model error. Only a shortcut has a stored target.
     pub(super) fn take(&self, at: &Position, action: &Action) -> Option<Position> {
         action
             .target
@@ -47,7 +52,7 @@ impl Content {
         })
     }
 
-    /// Adds the shortcuts of a trace and returns its action indices; `None` if the first search lacks this path.
+    /// Adds the shortcuts of a trace, and returns its action indices. Returns `None` if the first search does not have this path.
     pub(super) fn add_path(&mut self, trace: &Trace) -> Option<Counterexample> {
         let mut path = Counterexample {
             choices: Vec::new(),
@@ -81,8 +86,9 @@ impl Content {
         Some(path)
     }
 
-    /// Replays at least the last action of a path, and describes it. What the path shares with a counterexample is not
-    /// replayed again, so the trace may lack its start. `None` on a model error.
+    /// Replays at least the last action of a path, and returns the trace and a description of that action. The steps that the path
+    /// shares with a known counterexample are not replayed again, so the trace may not include the start of the path. Returns `None`
+    /// on a model error.
     pub(super) fn ending(&self, path: &[Action]) -> Option<(Trace, String)> {
         let events = || path.iter().flat_map(|it| it.events.iter());
         let last = path.last()?.events.len();

@@ -1,4 +1,9 @@
-//! A path as both pages explain it: what it violates, why, and its panels.
+//! Explains a path through a model, for the timeline page and for stateright's Explorer: which properties the path violates, why,
+//! and which panels (drawings and details) show it.
+//!
+//! A *path* is a list of actions, and its *choices* are their indices. An action can stand for several steps. A *goal* is a property
+//! that should be reachable, and a *note* is a finding that does not fail a check. Both have *examples* instead of counterexamples.
+//! A *comparison* replays a counterexample in another configuration, such as the fix.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -26,7 +31,7 @@ pub(super) struct Explained<'a> {
     content: &'a Content,
     /// A replay in the search of the first violation, which has the variables that its property reads.
     pub trace: Arc<Trace>,
-    /// The weightiest first.
+    /// The violations, with the most important first.
     pub violations: Vec<Violation>,
     /// Where the loop starts, as a number of actions.
     pub loop_from: Option<usize>,
@@ -37,7 +42,7 @@ pub(super) struct Explained<'a> {
     ranges: Vec<Range<usize>>,
 }
 
-/// A property that the path violates, or a note or goal of which it is the check's example.
+/// A property that the path violates, or a note or goal for which the check has found this path as the example.
 #[derive(Debug, Serialize)]
 pub(super) struct Violation {
     pub property: &'static str,
@@ -48,13 +53,14 @@ pub(super) struct Violation {
 }
 
 impl Content {
-    /// `at` is where the path ends. `None` on a model error.
+    /// Explains the path, which ends at the position `at`. Returns `None` on a model error.
     pub(super) fn explain(
         &self,
         choices: &[Choice],
         path: &[Action],
         at: &Position,
     ) -> Option<Explained<'_>> {
+        // `known` has the check's findings that end with this path. A finding with a loop sorts first.
         let mut known = Vec::from_iter(self.ending_at(choices));
         known.order_by(|it| (it.loop_from().is_none(), it.rank));
         let mut violations = Vec::from_iter(known.iter().map(|it| Violation {

@@ -16,7 +16,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{sleep, timeout};
 
-/// One more connection closes the oldest, so idle clients cannot lock others out.
+/// The most open connections. A further connection closes the oldest, so that idle clients cannot lock other clients out.
 const MAX_CONNECTIONS: usize = 64;
 const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often an idle server checks whether it should stop.

@@ -1,4 +1,6 @@
-//! [`Listing`]: the result of one configuration, as both pages show it before a path is chosen.
+//! A [`Listing`] is the result of checking one configuration, as the timeline page and stateright's Explorer show it before the user
+//! chooses a path. It is built from the check of either a model or jobs. An *address* is the URL fragment that opens a
+//! counterexample, and a `Harm` is a property of jobs.
 
 use fencepost_check::advice::compare::Comparison;
 use fencepost_check::job::{JobCheck, JobVerdict};
@@ -15,7 +17,7 @@ use serde_json::json;
 use crate::content::Content;
 use crate::menu::Menu;
 
-/// The most states of a check whose model counts as small.
+/// A model counts as small if its check has at most this many states.
 const SMALL: usize = 20_000;
 
 #[derive(Debug, Default)]
@@ -59,7 +61,7 @@ impl Listing {
         self.verdict(property)?.path.as_ref().map(fragment)
     }
 
-    /// The parts that need only the content.
+    /// Builds the parts of the listing that do not need the check's result.
     pub(super) fn without_verdicts(content: &Content) -> serde_json::Result<Listing> {
         Ok(Listing {
             name: content.name.clone(),

@@ -1,4 +1,7 @@
-//! The other configurations to which a page leads: the fix, and the variants of the model.
+//! The menu that links a page of `explore` to other configurations of its model: the fix, and the model's variants.
+//!
+//! A *variant* is a named set of settings in the model file, and an *override* is a setting from the command line. A *mount* is the
+//! URL prefix of a configuration. It names a variant, and the number of fixes that have been applied in turn.
 
 use fencepost_check::job::JobCheck;
 use fencepost_check::{CheckPlan, CheckResult};
@@ -12,11 +15,11 @@ use crate::mount::Mount;
 /// A configuration of the model that is served.
 #[derive(Clone, Debug, Default)]
 pub struct Selection {
-    /// As `--variant`.
+    /// The variant, as `--variant` would name it.
     pub variant: Option<String>,
-    /// As `--fencing`, `--set` and `--clients`.
+    /// The settings, as `--fencing`, `--set` and `--clients` would give them.
     pub overrides: Vec<Override>,
-    /// As `--accept`: what a fix costs.
+    /// The properties that `--accept` would name, because the fix violates them.
     pub accept: Vec<PropertyId>,
     pub(super) name: String,
 }
@@ -39,9 +42,9 @@ impl Selection {
 #[derive(Debug, Default)]
 pub(super) struct Menu {
     own: Selection,
-    /// Each name and summary.
+    /// The name and the summary of each variant.
     variants: Vec<(String, String)>,
-    /// With the text of its link, as HTML.
+    /// The configuration of the fix, and the text of its link as HTML.
     fix: Option<(Selection, String)>,
 }
 
@@ -112,7 +115,7 @@ impl Menu {
         }
     }
 
-    /// A variant has no overrides: with `--fencing off`, the variant `fenced` would not be what its name says.
+    /// Selects a variant without the user's overrides. With `--fencing off`, the variant `fenced` would not be what its name says.
     pub(super) fn variant(&self, name: &str) -> Result<Selection, String> {
         if self.variants.iter().any(|it| it.0 == name) {
             Ok(Selection {
@@ -130,7 +133,7 @@ impl Menu {
         fix.ok_or_else(|| format!("The check of {} has found no fix.", self.own.name))
     }
 
-    /// The links on a `page` below `mount`. `first` belongs to the configuration of the command line.
+    /// Renders the links for a `page` below `mount`. `first` is the menu of the configuration on the command line.
     pub(super) fn html(&self, mount: &Mount, page: &str, first: &Menu) -> String {
         let link = |to: Mount, attributes: &str, text: &str| {
             format!("<a href=\"{to}{page}#/steps/0\" {attributes}>{text}</a> ")

@@ -1,4 +1,7 @@
 //! The timeline page's embedded HTML, CSS and JavaScript, and the scripts that are added to stateright's page.
+//!
+//! A *listing* has the verdicts of one configuration of the model, and a *mount* is the URL prefix of that configuration. A
+//! *preview* is the result of a short search, which is shown while the full check runs.
 
 use fencepost_report::html::page::fill;
 use fencepost_report::html::panels;
@@ -47,7 +50,7 @@ pub(super) fn index(listing: &Listing, menu: &str) -> String {
     fill(INDEX, &parts)
 }
 
-/// Stands in for a `page` of a configuration until that is checked.
+/// Renders the placeholder for a `page` of a configuration that is still being checked.
 pub(super) fn waiting(mount: &Mount, page: &str) -> String {
     let parts = [
         ("mount", &*mount.to_string()),
@@ -60,7 +63,7 @@ pub(super) fn waiting(mount: &Mount, page: &str) -> String {
     fill(WAITING, &parts)
 }
 
-/// Stands in for a `page` of the command line's configuration until that has its verdicts.
+/// Renders the placeholder for a `page` of the command line's configuration, while that configuration has no verdicts.
 pub(super) fn before_verdicts(page: &str, preview: Option<&Listing>) -> String {
     let answer = preview.map(|preview| {
         let (mount, header) = (Mount::preview(), &preview.header);
@@ -73,7 +76,7 @@ pub(super) fn before_verdicts(page: &str, preview: Option<&Listing>) -> String {
     fill(WAITING, &parts)
 }
 
-/// The links of the menu that stay in the configuration. Every path has the same, so no link moves while one loads.
+/// Renders the menu's links within the configuration. They are the same for every path, so no link moves while a path loads.
 pub(super) fn own_links(listing: &Listing) -> String {
     let link = listing.first_failure.and_then(|name| {
         let address = listing.address(name)?;
@@ -110,7 +113,7 @@ pub(super) fn with_panel(html: &str, menu: &str) -> String {
     in_head(&html, "<link rel=\"stylesheet\" href=\"/panel.css\">")
 }
 
-/// Makes a page, ours or stateright's, reload once the model is no longer this version, or its check has a further result.
+/// Adds a script that reloads a page when the model's version changes, or when its check has a further result.
 pub(super) fn with_reload_script(
     html: &str,
     mount: &Mount,

@@ -1,4 +1,8 @@
 //! The JSON view of a path's steps and states. The timeline page's script depends on the field names.
+//!
+//! A *path* is a list of actions from the model's initial state, and a *position* is the state after an action. A *trace* is a
+//! replay of the path. A *note* is a property that has examples instead of violations, and a *goal* is a note that should be
+//! reachable. *Normalisation* is the form in which the search compares states, without their real tokens, times and values.
 
 use std::ops::Range;
 
@@ -50,7 +54,7 @@ struct StateView {
 }
 
 impl PathView {
-    /// `positions` includes the initial one. `trace` is a replay of the path in any of the searches.
+    /// Builds the view. `positions` includes the initial position. `trace` is a replay of the path in any of the check's searches.
     pub(super) fn of(
         content: &Content,
         path: &[Action],

@@ -1,4 +1,8 @@
 //! Replaces the model of a running server, and tells open pages about it.
+//!
+//! A `Version` is one loaded text of the model, with its checked *configurations*: the command line's, its fix and its variants. A
+//! *mount* is the URL prefix of a configuration. A `Stateright` is one result of a check, ready to be served. Pages poll the
+//! version's id, and reload when it changes.
 
 use std::hash::{BuildHasher, RandomState};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -34,7 +38,7 @@ impl Version {
         }
     }
 
-    /// What open pages poll, if they belong to the result at this mount. `page/reload.mjs` describes the fields.
+    /// Returns the status that the open pages of this result poll. `page/reload.mjs` describes the fields.
     pub(super) fn status(&self, mount: &Mount, result: &Stateright) -> Value {
         let listing = &result.listing;
         let counterexamples = listing

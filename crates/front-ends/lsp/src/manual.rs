@@ -2,7 +2,7 @@
 
 use crate::text::words;
 
-/// The first column of the tables that define constructs of the language.
+/// A table of the manual defines constructs of the language if its first column has one of these headings.
 const HEADINGS: [&str; 8] = [
     "Type",
     "Expression",
@@ -14,6 +14,7 @@ const HEADINGS: [&str; 8] = [
     "Code",
 ];
 
+/// The most table rows that one explanation shows.
 const MAX_ROWS: usize = 6;
 
 /// A row of such a table, or a paragraph.
@@ -26,7 +27,7 @@ struct Entry {
 
 pub(crate) struct Manual {
     rows: Vec<Entry>,
-    /// For the keywords that no row defines. The meaning in a row counts as a paragraph.
+    /// The fallback for keywords that no row defines. The second cell of each row also counts as a paragraph.
     paragraphs: Vec<Entry>,
 }
 
@@ -56,6 +57,7 @@ impl Manual {
 
     /// What the manual says about a keyword between these two words.
     pub(crate) fn explain(&self, [before, word, after]: [&str; 3]) -> Option<String> {
+        // The best entry has the keyword beside one of the same neighbours. Among equals, code that begins with the keyword wins.
         let fit = |entry: &Entry| {
             let of_form = |form: &Vec<String>| {
                 let has = |pair: [&str; 2]| form.windows(2).any(|it| it == pair);
@@ -92,7 +94,7 @@ fn entry(defined: &str, text: &str) -> Entry {
     }
 }
 
-/// Links are relative to pages that the user may not have.
+/// Replaces each Markdown link with its label, because the links are relative to pages that the user may not have.
 fn without_links(mut text: &str) -> String {
     let mut plain = String::new();
     while let Some((before, after)) = text.split_once("](") {

@@ -53,7 +53,7 @@ impl<'a> Lines<'a> {
         start..self.offset(range.end).max(start)
     }
 
-    /// Without its line break.
+    /// Returns the span of a line, without its line break.
     fn line(&self, index: usize) -> Range<usize> {
         let start = |index: usize| self.starts.get(index).copied().unwrap_or(self.text.len());
         let line = &self.text[start(index)..start(index.saturating_add(1))];

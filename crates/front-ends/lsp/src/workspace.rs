@@ -15,7 +15,7 @@ use crate::analysis::Analysis;
 use crate::text::Lines;
 use crate::uri;
 
-/// How much of a long document decides whether it is ours.
+/// The number of characters that are read to decide whether an overlong document is a model or a model's code.
 const RECOGNISED_CHARACTERS: usize = 200_000;
 
 #[derive(Default)]
@@ -28,7 +28,7 @@ pub(crate) struct Document {
     pub(crate) version: i32,
     /// Whether the editor's diagnostics are out of date.
     is_stale: bool,
-    /// `None` inside for the files of other tools.
+    /// The cached analysis. It contains `None` if the document belongs to another tool.
     analysis: OnceCell<Option<Analysis>>,
 }
 
@@ -142,8 +142,8 @@ impl Workspace {
             .find(|(uri, _)| uri::to_path(uri) == path)
     }
 
-    /// The first model that includes a code file, with its name for it. Open documents come first, then the files in
-    /// its directory and in the one above.
+    /// Finds the first model that includes a code file, and returns its TOML, its directory and the name under which it includes the
+    /// file. Open documents are tried first, then the files in the code file's directory and in the directory above.
     fn model_using(&self, code: &Path) -> Option<(Recovered, Directory, String)> {
         let file_name = code.file_name()?.to_str()?;
         let open = sorted(self.documents.keys().filter_map(uri::to_path));
@@ -168,7 +168,7 @@ impl Workspace {
         })
     }
 
-    /// A location as the editor knows it, unless it is in no file, as the library is.
+    /// Converts a location for the editor. Returns `None` if the location is not in a file, as with the built-in library.
     pub(crate) fn locate(&self, place: &Location) -> Option<lsp::Location> {
         let origin = &place.text().origin;
         let (path, unsaved) = (Path::new(origin), Uri::from(&**origin));

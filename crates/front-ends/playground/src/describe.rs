@@ -1,4 +1,8 @@
 //! What the page shows of a model while it is edited: its errors, its variants and its settings.
+//!
+//! The page is the playground, which runs in a browser. It has an editor for a model file, and an editor for *jobs*, which describe
+//! some work as one line of steps. A *variant* is a named set of settings in the file. The *ideal lock* is the built-in file that is
+//! used for jobs without a real lock. A *rule* is the way in which a storage rejects writes.
 
 use fencepost_document::SpecError;
 use fencepost_document::harmless;

@@ -1,4 +1,9 @@
-//! [`Input`]: a model with its settings, as the page has them.
+//! [`Input`] is what the playground's page sends for a check: the text of a model, and the equivalents of the command line's
+//! options.
+//!
+//! A *variant* is a named set of settings in the model. *Jobs* describe some work as one line of steps each. The text of the page's
+//! job editor arrives as a JSON list in the setting `jobs`. The *ideal lock* is the built-in file that is used for jobs without a
+//! real lock.
 
 use fencepost_check::{CheckPlan, Options, WantedFixes};
 use fencepost_document::SpecError;

@@ -1,4 +1,7 @@
 //! The text of the job editor. The page splits it into entries, each of which is one job or only a comment.
+//!
+//! A *job* is a *trigger* followed by *steps*, as in `on request: lock; read row; write row; unlock`. In the editor, an entry can
+//! span several lines and have comments. This file turns the entries into the setting `jobs`, and writes a fix back into them.
 
 use std::ops::Range;
 
@@ -6,7 +9,7 @@ use fencepost_document::node::Value;
 use fencepost_document::{Location, SourceText, SpecError};
 use fencepost_loader::{Override, jobs};
 
-/// Help that assumes a command line, and the words for the page.
+/// Pairs of a help text that assumes a command line, and its replacement for the page.
 const HELP_FOR_PAGE: [(&str, &str); 3] = [
     (
         "give each job its own `--job`, or its own entry in `jobs`",
@@ -53,7 +56,7 @@ pub(crate) fn with_help_for_page(text: &str) -> String {
     HELP_FOR_PAGE.into_iter().fold(text.to_owned(), replace)
 }
 
-/// The entries with these jobs in place of their own. The user's line breaks and comments are kept.
+/// Returns the entries with their jobs replaced by `lines`. The user's line breaks and comments are kept.
 pub(crate) fn with_jobs(entries: &[String], lines: &[String]) -> Vec<String> {
     let mut lines = lines.iter();
     let replace = |entry: &String| {
@@ -111,7 +114,8 @@ fn with_job(entry: &str, line: &str) -> String {
     let old = Vec::from_iter(places.iter().map(normal));
     let new = Vec::from_iter(parts(line).into_iter().map(|place| &line[place]));
 
-    // A step takes the place of its unchanged self, or else of a step that is gone. An added step shares the next place.
+    // `contents` has the new steps for the place of each old step. A new step takes the place of the same old step, or else the
+    // place of a step that was removed. An added step shares the next place.
     let (mut contents, mut next) = (vec![Vec::new(); old.len()], 0);
     for (index, step) in new.iter().enumerate() {
         let is_gone = |at: &usize| {

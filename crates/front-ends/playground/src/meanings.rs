@@ -1,4 +1,4 @@
-//! What the fields mean that a model does not explain itself, such as those of faults and of time.
+//! The help texts for the playground's settings that a model does not describe itself, such as the settings of faults and of time.
 
 /// The end of a key, and its meaning. The first entry that matches is used.
 const MEANINGS: &[(&str, &str)] = &[
@@ -99,7 +99,7 @@ const MEANINGS: &[(&str, &str)] = &[
     ),
 ];
 
-/// Empty for a parameter of the model.
+/// Returns the help text for a key. It is empty for a parameter that the model declares.
 pub(crate) fn of(key: &str) -> &'static str {
     match MEANINGS.iter().find(|(end, _)| key.ends_with(end)) {
         Some((_, meaning)) => meaning,

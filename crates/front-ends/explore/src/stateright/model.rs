@@ -1,4 +1,7 @@
-//! The [`stateright::Model`] behind the Explorer. It has the action indices of the first search.
+//! Presents a Fencepost model as a [`stateright::Model`], so that stateright's Explorer can browse and search it.
+//!
+//! The actions have the same indices as in the first search of the check, so a counterexample is also a path here. The `Allowance`
+//! limits how far stateright's search runs. `Failure::guard` records a panic in the model, and ends a search that has been stopped.
 
 use std::fmt;
 use std::sync::{Arc, OnceLock};
@@ -25,6 +28,7 @@ pub(super) struct Fencepost {
 
 struct Safety {
     id: PropertyId,
+    /// Whether a path to the property is an example that was looked for, and not a violation.
     has_examples: bool,
     /// The first state that stateright found to violate or reach it.
     first: OnceLock<Arc<State>>,
@@ -79,7 +83,8 @@ impl Fencepost {
         }
     }
 
-    /// Reports only the first violation: stateright would replace it with each later, longer one.
+    /// Evaluates a property for stateright. Only the first violation is reported, because stateright would replace it with each
+    /// later, longer violation.
     fn condition(&self, index: usize, state: &Arc<State>) -> bool {
         let property = &self.properties[index];
         let discovered = state.violated().iter().any(|it| it.id == property.id)

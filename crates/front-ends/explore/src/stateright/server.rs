@@ -1,4 +1,8 @@
 //! Answers the requests of stateright's page, and runs its search.
+//!
+//! The *listing* has the verdicts of Fencepost's own check, which do not depend on stateright's search. The *subject* is the model
+//! or the jobs that the page browses. The *allowance* limits how far stateright's search runs, until the user lifts the limit. A
+//! *brief* response shows the check's verdicts in place of stateright's own results.
 
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -114,7 +118,8 @@ impl Stateright {
             .collect()
     }
 
-    /// Ends the search of an earlier result of the same check, and runs this search instead if the user has asked for that one.
+    /// Ends the search of an earlier result of the same check. If the user had asked to run that search to completion, this search
+    /// is run to completion instead.
     pub(crate) fn take_over_from(&self, earlier: &Stateright) {
         if earlier.allowance.is_lifted() {
             self.run_to_completion();
@@ -186,11 +191,13 @@ impl Stateright {
         status
     }
 
-    /// The health counts last, because a search that has failed looks as if it had found nothing.
+    /// Computes a JSON response. The health is checked after the answer is computed, because a search that has failed looks as if it
+    /// had found nothing.
     fn json(&self, answer: impl FnOnce() -> Result<Value, Refusal>) -> Response {
         let answer = catch_unwind(AssertUnwindSafe(|| {
             fencepost_ui::within_memory(|| self.failure.guard(answer))
         }));
+        // From the outside in, the three results in `answer` come from `catch_unwind`, the memory limit and the handler.
         match (self.health(), answer) {
             (Err(error), _) => http::message(StatusCode::BAD_GATEWAY, &error.to_string()),
             (_, Err(_stopped)) => http::message(

@@ -1,7 +1,8 @@
-//! The lists of properties in stateright's side bar.
+//! Builds the lists of properties in the side bar of stateright's Explorer.
 //!
-//! stateright would derive them from its own search, which knows no notes, bounds or cycles and may never run. Here they
-//! follow the check.
+//! stateright would derive the lists from its own search, which may never run, and which does not know about tolerated findings,
+//! bounds or cycles. So the lists show the verdicts of Fencepost's check instead. A *goal* is a property that should be reachable. A
+//! *tolerated* result does not fail the check. A property holds *vacuously* if the situation that it is about never arises.
 
 use fencepost_check::verdict::verdict_words::names_failure;
 use fencepost_semantics::property::PropertyInfo;
@@ -24,7 +25,7 @@ pub(crate) struct Row {
     discovery_path: Option<String>,
 }
 
-/// The verdicts. A path that only stateright has found takes precedence.
+/// Returns a row for each verdict. A path that only stateright has found takes precedence over a verdict without a path.
 pub(super) fn verdicts(content: &Content, searched: &[Searched]) -> Vec<Row> {
     let checked = content.findings.iter().map(|entry| {
         let info = content.info(entry.property);
@@ -32,6 +33,7 @@ pub(super) fn verdicts(content: &Content, searched: &[Searched]) -> Vec<Row> {
             .address
             .as_deref()
             .and_then(|it| it.strip_prefix("#/steps/"));
+        // In a `Searched`, `.1` is the property's name and `.2` is the path that stateright has found.
         let other = || {
             searched
                 .iter()
@@ -96,7 +98,7 @@ fn without_path(content: &Content, info: PropertyInfo, entry: &Entry) -> Row {
     }
 }
 
-/// An expectation and a name.
+/// The word "Always" or "Sometimes", which stateright calls the expectation, and the property's name.
 type Claim = (&'static str, String);
 
 pub(crate) fn row(

@@ -22,7 +22,7 @@ pub(super) struct State {
     /// The previous state, and the index of the action taken in it.
     parent: Option<(Arc<State>, usize)>,
     edges: OnceLock<Vec<Edge>>,
-    /// For each edge; `None` if it fails.
+    /// The label of each edge, or `None` for an edge whose action fails.
     labels: OnceLock<Vec<Option<String>>>,
 }
 
@@ -102,7 +102,8 @@ impl State {
         state
     }
 
-    /// Only fails beyond the states that Fencepost's search reached: it handles both errors itself.
+    /// Executes an action. This fails only beyond the states that Fencepost's search reached, because that search handles both
+    /// errors itself.
     fn step(&self, action: &Action) -> Result<Position, String> {
         if let Some(target) = &action.target {
             return Ok(Position::clone(target));
@@ -145,6 +146,7 @@ impl State {
     fn replay(&self) -> (Arc<Trace>, usize) {
         let path = self.path();
         let trace = self.content.counterexample(&self.choices());
+        // `ending` returns the trace and its description, and only the trace is needed.
         let trace = trace.or_else(|| Some(Arc::new(self.content.ending(&path)?.0)));
         match trace.zip(path.last()) {
             Some((trace, last)) => (trace, last.events.len()),

@@ -1,4 +1,7 @@
 //! What stateright's page shows for a state. It inserts the result of [`panel`] as HTML, and the rest as text.
+//!
+//! A *goal* is a property that should be reachable, and a *tolerated* violation does not fail the check. The *listing* has the
+//! check's verdicts. An *address* is the URL fragment that opens a path.
 
 use fencepost_check::verdict::verdict_words::TOLERATED;
 use fencepost_report::counterexample::address::fragment;
@@ -15,7 +18,7 @@ pub(crate) const STYLE: [&str; 3] = [
     include_str!("view.css"),
 ];
 
-/// An action of this state, and the properties it violates.
+/// Returns the label of the action with this index, which leads from `from` to `state`, and names the properties that it violates.
 pub(super) fn label(from: &State, index: usize, state: &State) -> String {
     if let Some(error) = &state.error {
         return format!("error: {error}");
@@ -78,7 +81,7 @@ impl Panel {
         }
     }
 
-    /// For a client without the page's style sheet and menu.
+    /// Returns the panel with its own styles and link, for a client that does not have the page's style sheet and menu.
     pub(crate) fn with_style(&self) -> String {
         format!(
             "<style>{}</style><div class=\"fencepost\"><a href=\"../{}\">Open this path in the timeline</a>{}</div>",

@@ -98,7 +98,8 @@ pub(crate) fn workspace_edit(uri: &Uri, analysis: &Analysis, edit: &Edit) -> Wor
     }
 }
 
-/// Other errors may appear once this one is gone, but no syntax errors, which could also hide it.
+/// Whether the edit has removed the error. Other errors may appear once it is gone, but new syntax errors may not, because a syntax
+/// error could merely hide it.
 fn repairs(before: &Analysis, after: &Analysis, error: &SpecError) -> bool {
     let count = |it: &Analysis| {
         it.errors

@@ -1,4 +1,8 @@
-//! The `want` and `under` that `check` asks for when it cannot prove a property without them.
+//! Finds the statements of a model that need a `want` or `under` annotation, and builds the edits that insert it.
+//!
+//! `want` states that a client is asking for a lock, and `under` states that its next writes rely on the lock. `check` asks for
+//! these annotations when it cannot prove a property without them. A `Site` is a tuple of a block of compiled code, the position of
+//! an instruction in it, and the lock.
 
 use std::ops::Range;
 
@@ -16,7 +20,7 @@ use crate::text::{Edit, line_at, line_break};
 pub(super) struct Missing {
     pub(super) span: Range<usize>,
     pub(super) annotation: String,
-    /// Whether the client has no `want` at all. Whether another annotation is needed only a search can tell.
+    /// Whether the annotation is certainly needed, because the client has no `want` at all. In other cases, only a search can tell.
     is_certain: bool,
 }
 
@@ -72,7 +76,8 @@ impl Missing {
             .then(|| analysis.diagnostic(&self.span, severity, message))
     }
 
-    /// The ways to insert it. Under a label, lines are aligned either with the first statement or with each other.
+    /// Returns two ways to insert the annotation, which differ in their indentation. After a label, lines are aligned either with
+    /// the first statement or with each other.
     pub(super) fn edits(&self, text: &str) -> Vec<Edit> {
         let row = line_at(text, self.span.start);
         let lines = tokens::lines(&text[row.clone()]);

@@ -47,6 +47,7 @@ fn in_code(
     let keywords = cursor.keywords().map(|word| CompletionItem {
         label: word.to_owned(),
         kind: Some(CompletionItemKind::Keyword),
+        // `explain` takes a keyword with the words before and after it, which are not known here.
         documentation: documentation(manual.explain(["", word, ""])),
         ..CompletionItem::default()
     });
@@ -82,7 +83,8 @@ fn documentation(text: Option<String>) -> Option<Documentation> {
     text.map(|it| Documentation::MarkupContent(markdown(&it)))
 }
 
-/// Decided from the text, because a line that is being typed is not TOML yet.
+/// Whether a property's name belongs at this offset: as a key of `expect`, or in the list of `require` or `accept`. This is decided
+/// from the text, because a line that is being typed is not valid TOML yet.
 fn names_properties(text: &str, offset: usize) -> bool {
     let start = line_at(text, offset).start;
     let line = text[start..offset].trim_start();

@@ -23,7 +23,7 @@ pub(crate) fn all(workspace: &Workspace, analysis: &Analysis) -> Vec<Diagnostic>
     errors.chain(warnings).chain(expectations).collect()
 }
 
-/// For a document that `check` would not read.
+/// Returns the diagnostic for a document that is too long for `check` to read.
 pub(crate) fn too_long() -> Diagnostic {
     Diagnostic {
         severity: Some(DiagnosticSeverity::Error),
@@ -100,7 +100,8 @@ pub(super) fn of_error(
     }
 }
 
-/// An error in another file is shown at the key that includes that file, and one without a place on the first line.
+/// Returns the part of the document to underline. An error in another file is shown at the key that includes that file. An error
+/// without a location is shown on the first line.
 pub(super) fn span(analysis: &Analysis, error: &SpecError) -> Range<usize> {
     let including = |place: &Location| {
         let mut blocks = analysis.outline.blocks.iter();

@@ -96,7 +96,7 @@ impl Missing<'_> {
             };
             Edit::new(start..start, format!(" {pairs}{comma}"))
         };
-        // As `check` prints them.
+        // The keys are padded to the length of a long property name, so that the lines look as `check` prints them.
         let lines = pairs("", "belief-without-end".len(), "\n");
         match self.table.entry("expect").map(|it| &it.node) {
             Some(expect) if begins(expect, '{') => inside(expect, pairs("", 0, ", ")),
@@ -113,7 +113,7 @@ fn entries(node: &Node) -> impl Iterator<Item = &Node> {
     entries.map(|it| &it.node)
 }
 
-/// The end of a value, or of the last one in a table.
+/// Returns the end of a value. For a table, this is the end of its last value.
 fn end(node: &Node) -> usize {
     entries(node)
         .map(end)

@@ -15,7 +15,7 @@ use crate::text::{Edit, line_at, line_break, touch, words};
 
 pub(super) struct Fix {
     pub(super) title: String,
-    /// The likeliest first.
+    /// The possible edits, with the most likely edit first.
     pub(super) edits: Vec<Edit>,
 }
 
@@ -74,6 +74,7 @@ impl Site<'_> {
         spans.order_by(|it| strsim::damerau_levenshtein(&self.text[it.clone()], code));
         spans.dedup();
         let edit = |span: Range<usize>| {
+            // An operator is replaced with spaces around the new code, so that the code does not run into its neighbours.
             let gap = |neighbour: Option<char>| {
                 let is_operator = words(self.text, span.clone()).next().is_none();
                 if is_operator && neighbour.is_some_and(|it| !it.is_whitespace() && it != '(') {

@@ -1,4 +1,5 @@
-//! Semantic tokens. Every token of code gets one, because the editor would otherwise colour it as a TOML string.
+//! Computes the semantic tokens with which the editor colours a model's code. The code is embedded in TOML strings, so every token
+//! needs a type, or the editor would colour it as a string. The protocol gives each token's position relative to the previous token.
 
 use std::ops::Range;
 

@@ -14,7 +14,7 @@ use crate::text::{touch, words};
 use crate::workspace::Workspace;
 
 enum Target<'a> {
-    /// With its neighbours.
+    /// A keyword of the model language: the word before it, the keyword itself, and the word after it.
     Keyword([String; 3]),
     Symbol(&'a Symbol),
     Predefined(PropertyId),
@@ -62,7 +62,8 @@ fn target(analysis: &Analysis, offset: usize) -> Option<(Range<usize>, Target<'_
     Some((span, Target::Symbol(symbol)))
 }
 
-/// The library is in no file, so its names lead to the `use` key. The value of a `file` key leads to that file.
+/// Returns where the name at this offset is defined. The built-in library is not in any file, so its names lead to the `use` key
+/// that includes it. The value of a `file` key leads to that file.
 pub(crate) fn definition(
     workspace: &Workspace,
     analysis: &Analysis,
@@ -148,7 +149,7 @@ fn user_property(analysis: &Analysis, symbol: &Symbol) -> Option<String> {
     Some(format!("`` {} ``", id.promise(program)))
 }
 
-/// Known only while the model has no errors.
+/// Returns the type of a local variable or an argument. The type is known only while the model has no errors.
 fn inferred_type(analysis: &Analysis, symbol: &Symbol) -> Option<String> {
     let (model, block) = (
         analysis.model.as_ref()?,

@@ -1,4 +1,9 @@
-//! Finds the names that code declares, from the tokens around them.
+//! Finds the names that a model's code declares. It looks only at the tokens around each name, so it also works on code with syntax
+//! errors.
+//!
+//! An *item* is a top-level part of the code, and its *head* is the line that begins a declaration, such as `operation acquire`. A
+//! *binder* introduces a variable that ranges over values, as in `for any client c`. A *choice* is a type that lists its values
+//! (*words*) with `or`. `line.text(n)` is the text of token `n`, or an empty string beyond the end of the line.
 
 use std::ops::Range;
 
@@ -42,6 +47,7 @@ impl Item<'_> {
     }
 }
 
+/// Whether the line begins a declaration. A word of `HEADS` does not begin one if the next token shows that it is used as a name.
 pub(super) fn is_head(line: &Line<'_>) -> bool {
     let is_rule = [line.text(0), line.text(1)] == ["for", "any"];
     (is_rule || HEADS.iter().any(|(word, _)| *word == line.text(0)))
@@ -101,6 +107,7 @@ impl Outline {
         for local in assigned {
             let is_same = |other: &Symbol| {
                 other.name == local.name
+                    // The kinds up to `Local` are the three kinds of variable: `Argument`, `Variable` and `Local`.
                     && other.kind <= Kind::Local
                     && self.is_in_scope(other, local.block, local.item.start)
             };
@@ -139,6 +146,7 @@ fn declared(item: &Item<'_>, line: &Line<'_>, at: usize) -> Option<Kind> {
         };
     }
     let start = line.statement_start();
+    // The name is a target of an assignment if it stands before the line's first `=`, alone or in a list.
     let is_target = matches!(next, "=" | ",")
         && (at == start || matches!(previous, "," | "retry"))
         && (at..line.tokens.len()).any(|it| line.text(it) == "=")
@@ -152,7 +160,7 @@ fn declared(item: &Item<'_>, line: &Line<'_>, at: usize) -> Option<Kind> {
     }
 }
 
-/// The `c` of `for each c in`, `all c in` or `any client c where`.
+/// Whether the token is a bound variable, like the `c` of `for each c in`, `all c in` or `any client c where`.
 fn is_bound(line: &Line<'_>, at: usize) -> bool {
     match (before(line, at, 1), line.text(at + 1)) {
         ("each" | "any" | "first" | "all" | "some" | "count", "in") => true,
@@ -162,7 +170,7 @@ fn is_bound(line: &Line<'_>, at: usize) -> bool {
     }
 }
 
-/// The `c` of `for any client c, when`.
+/// Whether the token is the variable at the end of a binder, like the `c` of `for any client c, when`.
 fn ends_binder(line: &Line<'_>, at: usize) -> bool {
     let mut earlier = (0..at).rev().map(|it| line.text(it));
     matches!(line.text(at + 1), "," | "when" | "for" | "")

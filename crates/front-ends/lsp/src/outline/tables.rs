@@ -1,4 +1,5 @@
-//! Finds the code and the names in the TOML of a model.
+//! Builds the outline of a model from its TOML. The *outline* lists the model's *blocks* of code and the *symbols* (names) that it
+//! declares, for completion and navigation. A *mention* is a key or a string outside the code that may refer to a symbol.
 
 use fencepost_document::node::{Entry, Node, Value};
 use fencepost_document::{Location, SourceText};
@@ -7,12 +8,14 @@ use fencepost_loader::{Source, Storage};
 
 use super::{Block, Kind, Outline, Role, Symbol};
 
+/// The TOML tables that contain code, each with the kind of its name and the role of its code.
 const TABLES: [(&str, Kind, Role); 3] = [
     ("service", Kind::Service, Role::Program),
     ("client", Kind::Client, Role::Program),
     ("node", Kind::Node, Role::Node),
 ];
 
+/// The keys of a property whose values are code.
 const CONDITIONS: [&str; 5] = ["for-each", "always", "reachable", "whenever", "eventually"];
 
 /// The keys whose values name nothing in the model.

@@ -57,7 +57,7 @@ impl Server {
         }
     }
 
-    /// The answer is `null` for a document that is not ours.
+    /// Answers a request about one document. The answer is `null` if the document is neither a model nor a model's code.
     fn about_document(&self, method: &str, params: Value) -> Result<Value, Failure> {
         let (workspace, manual) = (&self.workspace, &self.manual);
         let at_position = |params, answer: &dyn Fn(&Analysis, usize) -> Value| {
