@@ -65,8 +65,8 @@ impl Threshold {
         self.key == other.key && self.direction == other.direction
     }
 
-    /// Returns the first value beyond `last` that is a multiple of the unit, or of a millisecond if that is longer. It is at least
-    /// 0.
+    /// Returns the first value beyond `last` that is a multiple of the unit, or of a millisecond if that is longer.
+    /// The result is never negative.
     pub(super) fn just_beyond(&self) -> i64 {
         let first = self.last + self.direction;
         (first + self.direction * (-self.direction * first).rem_euclid(self.unit.max(MILLISECOND)))

@@ -43,8 +43,8 @@ pub(super) fn search(check: &JobCheck, searcher: &mut Searcher) -> JobAdvice {
     searcher.begin_part("the fix", FOR_PART);
     let (plan, own) = (&check.plan, &check.plan.jobs.design);
     let design = own.with_faults(&Fault::possible(&own.jobs));
-    // A violation that may stay must already be possible, so that no edit adds a violation.
     // Returns the violations to forbid: all except the `excused` violations that the user's design already has.
+    // A violation that may stay must already be possible, so that no edit adds a violation.
     let all_but = |excused: Harms, searcher: &mut Searcher| {
         let is_denied =
             |harm| plan.denies_warnings && check.accepted_without_fault().contains(harm);
