@@ -1,8 +1,8 @@
 //! Finds the statements of a model that need a `want` or `under` annotation, and builds the edits that insert it.
 //!
-//! `want` states that a client is asking for a lock, and `under` states that its next writes rely on the lock. `check` asks for
-//! these annotations when it cannot prove a property without them. A `Site` is a tuple of a block of compiled code, the position of
-//! an instruction in it, and the lock.
+//! `want` states that a thread begins an attempt to get a lock, and `under` states that a thread acts under its client's newest
+//! grant of the lock. `check` asks for these annotations when it cannot prove a property without them. A `Site` is a tuple of a
+//! block of compiled code, the position of an instruction in it, and the lock.
 
 use std::ops::Range;
 
