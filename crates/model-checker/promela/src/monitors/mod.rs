@@ -255,7 +255,7 @@ impl<'a> Monitors<'a> {
                     }
                     // A thread with rivals acts as holder from now on.
                     Signal::Acts(thread, lock, true) => when(
-                        &self.timer_restart_acquires(lock, cx.program.client_of(thread)),
+                        &self.timer_restart_gets_lock(lock, cx.program.client_of(thread)),
                         self.lock(lock).attempts.end_own(thread),
                     ),
                     // A thread has opened more nested holds than are counted, so the result is unknown.
@@ -304,7 +304,7 @@ impl<'a> Monitors<'a> {
             } => [
                 self.check_belief(lock, client, "1"),
                 when(
-                    &self.timer_restart_acquires(lock, client),
+                    &self.timer_restart_gets_lock(lock, client),
                     self.end_attempts_on_hold(lock, client),
                 ),
             ]
@@ -457,7 +457,7 @@ impl<'a> Monitors<'a> {
 
     /// Whether it counts as acquiring the lock when the timer of the client's `hold while` starts again. It counts if the
     /// client has a quorum, and always in a model without `grant`.
-    fn timer_restart_acquires(&self, lock: LockId, client: ClientId) -> String {
+    fn timer_restart_gets_lock(&self, lock: LockId, client: ClientId) -> String {
         any([
             u8::from(self.cx.program.sharing.is_implicit()).to_string(),
             self.has_quorum(lock, client),
