@@ -396,7 +396,8 @@ impl History {
         let end = event.end.unwrap_or(event.start);
         if end < event.start {
             return Err(format!(
-                "`end` is {} before `start`; read both from a clock that does not step back",
+                "`end` is {} before `start`; take both times from a clock that does not go \
+                 backwards",
                 time::show(event.start.saturating_sub(end))
             ));
         }

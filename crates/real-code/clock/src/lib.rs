@@ -132,7 +132,8 @@ impl Clock {
     pub fn open(path: PathBuf, library: PathBuf, death_signal: Signal) -> Result<Clock> {
         if library.to_string_lossy().contains([' ', ':', '"', '\\']) {
             return Err(Error::other(
-                "LD_PRELOAD cannot name a file in TMPDIR; choose one without spaces, colons or quotes",
+                "LD_PRELOAD cannot name a file in TMPDIR; set TMPDIR to a path without spaces, \
+                 colons or quotes",
             ));
         }
         let file = File::options().read(true).write(true).open(&path)?;

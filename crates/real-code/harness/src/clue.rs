@@ -43,14 +43,17 @@ impl Clue {
                     0 => "early".to_owned(),
                     _ => format!("within {}", shown_duration(held)),
                 };
-                format!("loses its lease {when}, but not if the run starts at another fraction of a second, so a time is rounded")
+                format!("loses its lease {when}, but not if the run starts at another fraction \
+                     of a second, which shows that a timestamp is rounded")
             }
             Clue::UnreturnedPermit { request } => {
-                format!("takes the lock or a permit with request #{request}, and never gives it back")
+                format!("takes the lock or a permit with request #{request}, and never releases \
+                     it")
             }
-            Clue::MissingRelease => "never returns the lock or its permit after its work".to_owned(),
+            Clue::MissingRelease => "never releases the lock or its permit after its work".to_owned(),
             Clue::IneffectiveRelease => {
-                "tries to release after its work, but that does not return the lock or its permit to the waiters".to_owned()
+                "tries to release the lock or its permit after its work, but the waiting workers \
+                 still cannot get it".to_owned()
             }
             Clue::LastingRejection => {
                 "is rejected by the server until the run ends, so something on the server does not expire".to_owned()
@@ -66,16 +69,18 @@ impl Clue {
                  If the server stores only whole seconds, round the deadline up."
             }
             Clue::UnreturnedPermit { .. } => {
-                "Give each permit an expiry of its own, in the request that takes it."
+                "Give each permit its own expiry, and set that expiry in the request that takes \
+                 the permit."
             }
             Clue::MissingRelease => {
-                "Return the lock or the permit after the work, in `finally` or its equivalent."
+                "Release the lock or the permit after the work, in `finally` or its equivalent."
             }
             Clue::IneffectiveRelease => {
                 "Check that the release returns the permit to the key or row that it was taken from, and that a rejected attempt takes nothing."
             }
             Clue::LastingRejection => {
-                "Let everything that an attempt leaves on the server, such as a count or a place in a queue, expire after one lease."
+                "An attempt to acquire the lock can leave something on the server, such as a \
+                 count or a place in a queue. Make all such data expire after one lease."
             }
             Clue::ExtendedExpiry => "Do not let a rejected attempt extend an expiry.",
         }

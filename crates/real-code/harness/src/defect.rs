@@ -73,56 +73,70 @@ impl Defect {
                  can be the same in two workers.",
             ),
             Defect::AssumedGrant => (
-                "assumes that it holds the lock without a grant",
-                "Acquire with one atomic request, and hold only if its answer is a grant.",
+                "assumes that it holds the lock, although the server has not granted it",
+                "Acquire the lock with one atomic request, and start the work only if the \
+                 response says that the request succeeded.",
             ),
             Defect::ErrorAsGrant => (
                 "assumes that it holds the lock after a failed acquisition",
-                "Treat an error as a refusal: try again, or pass the error to the caller.",
+                "Treat an error as a failure to get the lock: try again, or pass the error to \
+                 the caller.",
             ),
             Defect::EarlyTakeover => (
                 "takes the lock from a holder whose lease has not ended",
-                "Acquire with one conditional write, and take over only after a whole lease without a renewal.",
+                "Acquire the lock with one conditional write. Take it from another holder only \
+                 after that holder has not renewed it for a whole lease.",
             ),
             Defect::ShortLease => (
                 "gets a shorter lease than it was told to use",
-                "Check the unit of the lease, and round it up.",
+                "Check the time unit of the lease. If you have to round the lease, round it up.",
             ),
             Defect::LateGrant => (
-                "accepts a grant whose lease has already ended",
-                "Count the lease from when the request was sent, and reject a grant that arrives after its end.",
+                "starts to use the lock, although the lease expired before it received the \
+                 server's response",
+                "Measure the lease from the time at which the request was sent. If the response \
+                 arrives after the lease has ended, treat the acquisition as failed.",
             ),
             Defect::LateRenewal => (
-                "accepts a renewal whose lease has already ended",
-                "Count the lease from when the renewal was sent, and reject an answer that arrives after its end.",
+                "treats a renewal as successful, although the renewed lease has already expired",
+                "Measure the lease from the time at which the renewal was sent. If the response \
+                 arrives after the lease has ended, treat the lock as lost.",
             ),
             Defect::RefusedRenewal => (
-                "goes on after the server has answered that its lock is gone",
-                "Check the answer to each renewal, and tell the holder to stop at the first refusal.",
+                "keeps working after the server has responded that its lock is gone",
+                "Check the response to each renewal, and tell the holder to stop as soon as a \
+                 renewal is rejected.",
             ),
             Defect::FailedRenewal => (
-                "goes on past its lease after a renewal has failed",
-                "After an error, retry only while the lease lasts, and tell the holder to stop before it ends.",
+                "keeps working past the end of its lease after a renewal has failed",
+                "If a renewal fails, retry it only while the lease lasts, and tell the holder to \
+                 stop before the lease ends.",
             ),
             Defect::HungRenewal => (
-                "goes on past its lease while a renewal has no answer",
-                "Stop the holder with a timer of its own, less than a lease after the last successful renewal was sent.",
+                "keeps working past the end of its lease while it waits for the response to a \
+                 renewal",
+                "Stop the holder with a separate timer that does not wait for the renewal. The \
+                 timer must fire less than one lease after the last successful renewal was sent.",
             ),
             Defect::MissedRenewal => (
-                "goes on past a lease that it has not renewed in time",
-                "Renew well before the lease ends, and stop the holder if no renewal has extended it.",
+                "keeps working past the end of a lease that it has not renewed in time",
+                "Renew the lease well before it ends, and stop the holder if the lease has not \
+                 been renewed in time.",
             ),
             Defect::UncheckedRenewal => (
                 "renews a lock that it no longer owns",
-                "Compare a unique owner value and extend the lease in one atomic request, which never creates the key.",
+                "Compare a unique owner value and extend the lease in one atomic request. That \
+                 request must never create the key.",
             ),
             Defect::UnwatchedSession => (
-                "goes on after its lock has ended with its connection",
-                "Check the lock's own connection several times in each lease, and stop the holder when it breaks.",
+                "keeps working after its connection has closed, which ended its lock",
+                "Check the connection that holds the lock several times during each lease, and \
+                 stop the holder if that connection breaks.",
             ),
             Defect::UnwatchedKey => (
-                "does not notice within a lease that its key is gone",
-                "Watch the key itself, or check its owner with each renewal. A live session does not prove that it exists.",
+                "does not notice within one lease that the lock's key is gone",
+                "Watch the key itself, or check its owner with each renewal. A live session does \
+                 not prove that the key still exists.",
             ),
             Defect::WallClock => (
                 "relies on a wall clock, which can be wrong or jump",
@@ -134,7 +148,8 @@ impl Defect {
             ),
             Defect::EarlyRelease => (
                 "releases the lock before its work has ended",
-                "Stop the work, wait for its writes, and only then release.",
+                "Stop the work, wait until its writes have completed, and only then release the \
+                 lock.",
             ),
             Defect::SkippedCleanup => (
                 "does not clean up the lock after an error in its work",
@@ -142,82 +157,105 @@ impl Defect {
                  and unlock any local mutex too.",
             ),
             Defect::FailedRelease => (
-                "has a release that does not free the lock",
-                "Release with the grant's current owner, version and connection, and check the answer.",
+                "tries to release the lock, but the lock stays taken",
+                "Release the lock with its current owner value and version, on the connection \
+                 that holds it. Check the response to the release.",
             ),
             Defect::LeakedGrant => (
-                "keeps its grant alive after it has stopped holding",
-                "Stop renewing before the release. If the lock belongs to a session, retry the release or close the session.",
+                "keeps the lock alive on the server after it has stopped using it",
+                "Stop renewing the lock before you release it. If the lock belongs to a session, \
+                 retry a failed release or close the session.",
             ),
             Defect::UnclaimedGrant => (
-                "takes or keeps alive a grant that its caller never gets",
-                "When an acquisition fails, times out or is cancelled, stop its attempts, release what it may have taken, and do not renew it.",
+                "takes the lock or keeps it alive on the server, but never gives it to the \
+                 calling code",
+                "When an acquisition fails, times out or is cancelled, stop retrying it. Release \
+                 any lock that it may have taken, and do not renew that lock.",
             ),
             Defect::NoExpiry => (
-                "leaves behind a grant that does not end with its lease",
-                "Attach a session or an expiry of one lease in each request that takes or renews the lock, and let no waiter extend it. \
-                 If there is an expiry, check its unit, and never add to the time that is left.",
+                "leaves behind a lock that does not expire at the end of its lease",
+                "In each request that takes or renews the lock, attach a session or set an \
+                 expiry of one lease. Do not let a waiting client extend the expiry. If you \
+                 already set an expiry, check its time unit, and never add to the time that is \
+                 left.",
             ),
             Defect::StalledWaiter => (
                 "does not take a lock that has become free",
-                "Make each release wake the waiters and unlock any local mutex. Let a dead waiter's place in a queue expire. \
-                 Check the lock again after subscribing or reconnecting.",
+                "Make each release wake the waiting clients and unlock any local mutex. If \
+                 clients wait in a queue, make the entry of a dead client expire. Check the \
+                 lock again after subscribing or reconnecting.",
             ),
             Defect::AbandonedWork => (
-                "abandons its work without a fault",
-                "Start the deadline and the renewals anew for each grant, and move the deadline with each renewal.",
+                "abandons its work although no fault was injected",
+                "Reset the deadline and restart the renewals each time that the lock is \
+                 acquired. Extend the deadline after each renewal.",
             ),
             Defect::HungWork => (
-                "never ends its work, and goes on holding",
-                "Let each request of the work fail when its connection closes, or give it a timeout. Then release the lock.",
+                "never finishes its work, and still believes that it holds the lock",
+                "Make each request in the work fail when its connection closes, or give the \
+                 request a timeout. Then release the lock.",
             ),
             Defect::LostGrant => (
                 "relies on state that the server has lost",
-                "Keep the lock on a majority of durable servers, or let the store refuse a stale write.",
+                "Keep the lock on a majority of servers that store it durably, or make the data \
+                 store reject writes from a former holder.",
             ),
             Defect::UnreplicatedGrant => (
-                "relies on a grant that the promoted replica does not have",
-                "Keep the lock in replicated data, and hold only after every replica has confirmed the write on its connection.",
+                "relies on a lock that the new primary does not have after a failover",
+                "Keep the lock in data that is replicated. Start the work only after every \
+                 replica has confirmed the write, and wait for that confirmation on the \
+                 connection that sent the write.",
             ),
             Defect::NoReconnect => (
                 "never connects to the new primary after a failover",
-                "Open a new connection when the old one breaks, or when the server answers that it is read-only.",
+                "Open a new connection when the old connection breaks, or when the server \
+                 responds that it is read-only.",
             ),
             Defect::SharedGrant => (
-                "lets two of its threads hold under one grant",
-                "Give each acquisition its own owner value, and count re-entries for each thread.",
+                "lets two of its threads use the lock at the same time, although the server \
+                 granted it only once",
+                "Give each acquisition its own owner value. If the lock is reentrant, count the \
+                 acquisitions separately for each thread.",
             ),
             Defect::AcquireError => (
                 "gets an error or dies while it waits for the lock",
-                "Go on waiting while the lock is taken. If the error only says that it is, declare it as `taken` to the support file.",
+                "Keep waiting while the lock is taken. If the error only means that the lock is \
+                 taken, declare that error as `taken` in your worker, as with `job.taken` in \
+                 Python.",
             ),
             Defect::ReleaseError => (
                 "gets an error or dies when it releases a lock that it still has",
-                "Keep the owner and version with each grant, and let no renewal or other thread change them during its release.",
+                "Store the owner value and the version with each acquisition. Do not let a \
+                 renewal or another thread change them during the release.",
             ),
             Defect::SpinningWaiter => (
-                "asks for a taken lock again and again without sleeping",
-                "Sleep between attempts, or wait for a notification that the waiter's own attempt does not cause.",
+                "retries again and again without sleeping while the lock is taken",
+                "Sleep between attempts, or wait for a notification. Make sure that the waiting \
+                 client's own attempt does not trigger that notification.",
             ),
             Defect::LeakedConnection => (
                 "opens more and more connections while it waits",
-                "Close the connection of a refused attempt, or return it to its pool. If the pool is bounded, \
-                 let it fill with a longer --lease, or use --accept leaked-connection.",
+                "After a rejected attempt, close its connection or return the connection to its \
+                 pool. If the pool has a size limit, use a longer --lease so that the pool \
+                 reaches its limit, or use --accept leaked-connection.",
             ),
             Defect::FatalExit => (
                 "ends its whole process after a fault",
-                "Report a lost lock or a failed request to the caller, by a callback or an error that it can catch. \
-                 Handle the errors of background threads, timers and connections.",
+                "Report a lost lock or a failed request to the caller, through a callback or an \
+                 error that the caller can catch. Handle the errors of background threads, \
+                 timers and connections.",
             ),
             Defect::NeedlessWait => (
-                "waits most of a lease for a free lock after a fault",
-                "Ask again soon if the key has vanished between two requests, or a request has failed. Check the lock \
-                 again after subscribing, and hold or release each grant that a request has taken.",
+                "waits for most of a lease after a fault, although the lock is free",
+                "Retry soon if a request has failed, or if the key has disappeared between two \
+                 requests. Check the lock again after subscribing. Whenever a request has taken \
+                 the lock, either use the lock or release it.",
             ),
             Defect::FailedReuse => (
                 "fails only when the lock is used a second time",
-                "Let a release clear what the worker remembers about its lock, and leave no transaction open. \
-                 If the worker is written for one round, use --rounds 1.",
+                "When the lock is released, clear the worker's local state about the lock, and \
+                 do not leave a transaction open. If the worker is written to take the lock \
+                 only once, use --rounds 1.",
             ),
             Defect::UnretriedError => (
                 "stops its work after one error, although it still has the lock",
@@ -225,27 +263,34 @@ impl Defect {
             ),
             Defect::UnretriedRelease => (
                 "does not retry a release after a transient error",
-                "Retry the release, so that the next holder need not wait for the lease to end.",
+                "Retry the release, so that the next holder does not have to wait for the lease \
+                 to end.",
             ),
             Defect::SkippedRelease => (
-                "sends no release after an error in its work",
-                "Release the lock in `finally`, or its equivalent, so that the next holder need not wait for the lease to end.",
+                "does not release the lock after an error in its work",
+                "Release the lock in `finally`, or its equivalent, so that the next holder does \
+                 not have to wait for the lease to end.",
             ),
             Defect::NoRelease => (
-                "sends no release",
+                "never sends a request to release the lock",
                 "Release the lock, unless the next holder is meant to wait for the lease to end.",
             ),
             Defect::CrashLoop => (
                 "keeps exiting with an error after the faults have ended",
-                "Let each start repair or tolerate what an interrupted or concurrent run has left, or keep it from being written.",
+                "When the program starts, make it repair or tolerate the data that an \
+                 interrupted or concurrent run has left behind. Alternatively, prevent such \
+                 data from being written.",
             ),
             Defect::UnexpectedExit => (
-                "exits with an error without any fault, although a lone copy does not",
-                "Let the copy tolerate what another does at the same time, or let only one of them take that step.",
+                "exits with an error although no fault was injected, which does not happen when \
+                 one copy runs alone",
+                "Make the program tolerate another copy that does the same step at the same \
+                 time, or let only one copy do that step.",
             ),
             Defect::StalledCopy => (
-                "stops its usual requests for good, without an exit that reports an error",
-                "After an error, connect and subscribe again without a limit, or exit so that the copy is restarted.",
+                "permanently stops sending its usual requests, but does not exit with an error",
+                "After an error, keep trying to reconnect and to subscribe again, without a \
+                 limit on the attempts. Alternatively, exit so that the copy is restarted.",
             ),
         }
     }
@@ -358,10 +403,12 @@ pub(crate) enum Excuse {
 impl Excuse {
     fn predicate(self) -> &'static str {
         match self {
-            Excuse::Stalled => "is stalled across the end of its lease",
-            Excuse::FixedLease => "never renews, and its work outlasts its lease",
+            Excuse::Stalled => "is stalled while its lease expires",
+            Excuse::FixedLease => "never renews its lease, and its work takes longer than the \
+                 lease",
             Excuse::Disconnected => "loses its session without warning, and stops within a lease",
-            Excuse::WriteInFlight => "has stopped, but cannot recall its write",
+            Excuse::WriteInFlight => "has stopped, but cannot cancel the write that it has \
+                 already sent",
         }
     }
 }

@@ -105,7 +105,8 @@ impl FromStr for Fault {
         };
         let (kind, connection) = match kind.split_once(CONNECTION) {
             Some((kind, number)) => {
-                let error = |_| format!("`{number}` is not the number of a connection, from 1");
+                let error = |_| format!("`{number}` is not the number of a connection; \
+                     connections are numbered from 1");
                 (kind, Some(number.parse().map_err(error)?))
             }
             None => (kind, None),
@@ -122,7 +123,7 @@ impl FromStr for Fault {
         if kind.is_from_start() && request != "0" {
             let name = name_of(&kind);
             return Err(format!(
-                "`{name}` holds from the start; write {worker}:0:{name}"
+                "`{name}` applies from the start of the run; write {worker}:0:{name}"
             ));
         }
         Ok(Fault {
@@ -132,7 +133,8 @@ impl FromStr for Fault {
                 .parse()
                 .ok()
                 .filter(|number| *number > 0 || kind.is_from_start()))
-            .ok_or_else(|| format!("`{request}` is not the number of a request, from 1"))?,
+            .ok_or_else(|| format!("`{request}` is not the number of a request; requests are \
+                 numbered from 1"))?,
             kind,
             until,
             connection,

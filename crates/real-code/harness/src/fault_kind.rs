@@ -148,9 +148,11 @@ impl Kind {
     /// What this kind of fault needs, if it cannot happen at every request.
     pub(crate) fn requirement(self) -> Option<&'static str> {
         match self {
-            Kind::ErrorReply => Some("a request for which the lock server has a transient error"),
+            Kind::ErrorReply => Some("a request that the lock server can reject with a transient \
+                 error"),
             Kind::WorkError => Some(
-                "a request for the data, from a worker only if it holds and has a support file",
+                "a request for the data. A worker must also use a support file, and send the \
+                 request between `hold` and `drop`",
             ),
             Kind::Cancel => Some("a request to a lock server between `accept cancel` and `hold`"),
             Kind::Shutdown => Some("a holder that has printed `accept shutdown`"),

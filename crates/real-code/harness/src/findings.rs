@@ -319,7 +319,7 @@ impl Traits {
 
     /// Why a property cannot be judged, if it cannot.
     pub(crate) fn obstacle(&self, property: Property) -> Option<&'static str> {
-        let grants = (self.lock_key.is_none()).then_some("no key shows who has the lock");
+        let grants = (self.lock_key.is_none()).then_some("the test cannot see who holds the lock");
         let writes = (self.writers.is_empty()).then_some("no worker writes `data`");
         match property {
             Property::Audited(Audited::BeliefOverlap)
@@ -342,7 +342,8 @@ impl Traits {
             Property::WorkDone => writes,
             _ if self.is_semaphore => Some("a semaphore has several holders"),
             Property::Audited(Audited::TokenOrder) => {
-                (!self.has_tokens).then_some("`hold` has no token")
+                (!self.has_tokens).then_some("the workers do not print a fencing token with \
+                     `hold`")
             }
             Property::Audited(Audited::StaleOverwrite | Audited::LostUpdate) => writes,
             Property::Audited(Audited::UnlockedWrite) => grants.or(writes),
@@ -351,7 +352,7 @@ impl Traits {
             | Property::GrowingLease
             | Property::UnreleasedLock => grants,
             Property::LeakedLock => {
-                grants.or((!self.lingers).then_some("the workers exit at once"))
+                grants.or((!self.lingers).then_some("the workers exit immediately"))
             }
         }
     }
@@ -576,8 +577,10 @@ impl Findings {
     pub(crate) fn warn_of_loose_matches(&mut self, consequence: &str) {
         self.loose_match_warning = (!self.loose_matches.is_empty()).then(|| {
             format!(
-                "Warning: an ignored text was found within these requests, where it may be data: {}. {consequence}. \
-                 Match handshakes and heartbeats from their start, with `^` in `ignored-patterns`.",
+                "Warning: these requests were ignored because they contain a text that the \
+                 server file lists, but that text may be part of their data: {}. {consequence}. \
+                 Match handshakes and heartbeats from their start, with `^` in \
+                 `ignored-patterns`.",
                 self.shown_loose_matches()
             )
         });

@@ -85,7 +85,8 @@ fn test(
     _: &mut dyn FnMut(Update),
 ) -> Result<findings::Findings> {
     Err(Error::new(
-        "this build lacks the virtual clock of `fencepost test`. It needs Linux with glibc 2.30 or later on x86-64 or \
-         AArch64, and a compiler for C23: use a released binary for Linux, or build Fencepost there with GCC 16 as `cc`",
+        "this build does not have the virtual clock of `fencepost test`. The clock needs Linux \
+         with glibc 2.30 or later on x86-64 or AArch64, and a compiler for C23: use a released \
+         binary for Linux, or build Fencepost there with GCC 16 as `cc`",
     ))
 }

@@ -251,12 +251,12 @@ fn millis(text: &str, range: RangeInclusive<Millis>) -> Result<Option<Millis>, S
 
 fn lease(text: &str) -> Result<Millis, String> {
     millis(text, 100..=600_000)?
-        .ok_or_else(|| "a lease is from 100ms to 10m, in whole milliseconds".to_owned())
+        .ok_or_else(|| "the lease must be from 100ms to 10m, in whole milliseconds".to_owned())
 }
 
 fn recovery(text: &str) -> Result<Millis, String> {
     millis(text, DURATIONS)?
-        .ok_or_else(|| "a recovery is from 100ms to 24h, in whole milliseconds".to_owned())
+        .ok_or_else(|| "the recovery time must be from 100ms to 24h, in whole milliseconds".to_owned())
 }
 
 /// A bare number is seconds, as in the other commands.
@@ -313,11 +313,13 @@ impl Options {
         };
         let impossible = Kind::faults().find(|it| self.names_kind(*it) && !applies(*it));
         Err(Error::new(match (self.schedule.iter().all(fits), impossible) {
-            (false, _) if is_application => "this --schedule is one of workers; write `none`, `A:3:pause` or `A:3:pause-until-request-2`".into(),
-            (false, _) => "this --schedule is one of an application. That of workers starts with its workload, as in short,short/A:3:pause-until-hold".into(),
+            (false, _) if is_application => "this --schedule is for workers. For an application, \
+                 write a schedule such as `none`, `A:3:pause` or `A:3:pause-until-request-2`".into(),
+            (false, _) => "this --schedule is for an application. A schedule for workers starts \
+                 with its workload, as in short,short/A:3:pause-until-hold".into(),
             (true, Some(kind)) => format!("`{}` is a fault only for {other}; leave it out", name_of(&kind)),
             (true, None) if self.recovery.is_some() && !is_application => {
-                "--recovery is for an application; workers have --horizon".into()
+                "--recovery is only for an application; for workers, use --horizon".into()
             }
             (true, None) => return Ok(()),
         }))
@@ -361,9 +363,11 @@ impl Options {
         if let Some(name) = self.accept.iter().find(|it| !fits(it)).map(name_of) {
             return Err(Error::new(match self.application {
                 Some(_) => format!(
-                    "`--accept {name}` is for lock libraries. For the checks of an application, use --expect. It can only accept crash-loop, stalled-copy and unexpected-exit"
+                    "`--accept {name}` is for lock libraries. For the checks of an application, \
+                     use --expect. With an application, --accept takes only crash-loop, \
+                     stalled-copy and unexpected-exit"
                 ),
-                None => format!("`{name}` is a finding only of an application; leave it out"),
+                None => format!("`{name}` applies only to an application; leave it out"),
             }));
         }
         if self.nodes > 1 && self.server != ServerKind::Redis {
@@ -385,7 +389,8 @@ impl Options {
         }
         if self.rounds() == 1 && self.schedule.as_ref().is_some_and(|it| it.rest.is_some()) {
             return Err(Error::new(
-                "a rest comes between two rounds; add --rounds 2",
+                "the schedule has a rest, which is the time that a worker waits between two \
+                 rounds; add --rounds 2",
             ));
         }
         if self.budget.is_some() && self.faults < 2 {
@@ -409,7 +414,8 @@ impl Options {
                 .any(|it| it.0.len() <= self.permits())
         {
             return Err(Error::new(format!(
-                "{} --permits need at least {} workers, or none would have to wait",
+                "{} --permits need at least {} workers, because otherwise no worker would have \
+                 to wait",
                 self.permits,
                 self.permits + 1
             )));
@@ -417,7 +423,8 @@ impl Options {
         let mut lengths = self.workload.iter().map(|it| it.0.len());
         match self.workers {
             Some(workers) if lengths.any(|it| it > 1 && it != usize::from(workers)) => Err(
-                Error::new(format!("a --workload does not have {workers} --workers")),
+                Error::new(format!("each --workload must list one length of work, or one length \
+                     for each of the {workers} --workers")),
             ),
             _ => Ok(()),
         }

@@ -43,7 +43,8 @@ impl FromStr for Rest {
             .find(|it| it.to_string() == text);
         rest.ok_or_else(|| {
             format!(
-                "`{text}` is not a rest; write leases with one decimal, from {} to {}",
+                "`{text}` is not a valid rest; write a number of leases with one decimal, from \
+                 {} to {}",
                 Rest(0),
                 Rest(Rest::LONGEST)
             )
@@ -245,7 +246,9 @@ impl FromStr for Schedule {
             parts.next_if_eq(&NO_FAULT).is_some() || is_late || copies.is_some();
         let workload = match parts.next_if(|it| !is_of_application && !it.contains(':')) {
             Some(text) => text.parse::<Workload>().map_err(|error| {
-                format!("{error}. A schedule starts with its workload, as in short,short/A:3:pause. That of an application has none, as in A:3:pause")
+                format!("{error}. A schedule starts with its workload, as in \
+                     short,short/A:3:pause. Only the schedule of an application does not have a \
+                     workload, as in A:3:pause")
             })?,
             None => Schedule::of_copies(copies.unwrap_or(2)).workload,
         };
@@ -269,7 +272,8 @@ impl FromStr for Schedule {
                 (1..1000)
                     .find(|it| text == format!("{START}{it}ms"))
                     .ok_or_else(|| {
-                        format!("`{text}` is not a start; write {START}1ms to {START}999ms")
+                        format!("`{text}` is not a valid start time; write {START}1ms to \
+                             {START}999ms")
                     })
             })?;
         let rest = parts
@@ -284,10 +288,12 @@ impl FromStr for Schedule {
                 let name = worker_name(fault.worker);
                 return Err(format!("the workload `{workload}` has no worker {name}"));
             } else if faults[..index].iter().any(is_same_request) {
-                return Err(format!("`{fault}` is the second fault at its request"));
+                return Err(format!("`{fault}` is the second fault at its request, but a request \
+                     can have only one fault"));
             } else if has_threads && !fault.kind.applies_to_threads() {
                 return Err(format!(
-                    "`{fault}` would strike both threads; leave out /{THREADS}, or delay, lose or reject a request"
+                    "`{fault}` would affect both threads; leave out /{THREADS}, or use a fault \
+                     that delays, loses or rejects a request"
                 ));
             }
         }

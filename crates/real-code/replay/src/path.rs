@@ -63,7 +63,7 @@ pub(crate) fn until_refusal(
     let refusal = std::iter::zip(&original.steps[old_start..], &trace.steps[start..])
         .take_while(|(old, new)| old.event.without_choices() == new.event.without_choices())
         .position(|(old, new)| answers(old).zip(answers(new)).any(is_refusal))
-        .ok_or_else(|| unsuitable("leaves this schedule without a server refusing a request"))?;
+        .ok_or_else(|| unsuitable("does not make a server reject a request in this schedule"))?;
     trace.steps.truncate(start + refusal + 1);
     Ok(trace)
 }

@@ -150,7 +150,8 @@ impl Replay<'_> {
                 match expected {
                     Some(expected) if !self.tokens.agree(expected, &actual) => {
                         Err(Error::Diverged(format!(
-                            "the answer to `{}` is `{actual}`, but the model's is `{expected}`",
+                            "the response to `{}` is `{actual}`, but the model's response is \
+                             `{expected}`",
                             request.operation
                         )))
                     }

@@ -329,10 +329,10 @@ impl<'a> Translator<'a> {
             Observation::Restarted(it) => format!("{} restarts", machine(it)),
             Observation::Held {
                 client, now: true, ..
-            } => format!("{} acts as holder", self.name(client)),
+            } => format!("{} believes that it holds the lock", self.name(client)),
             Observation::Lost { thread, answer, .. } => {
                 let message = if answer {
-                    "an answer to"
+                    "a response to"
                 } else {
                     "a request from"
                 };

@@ -124,7 +124,7 @@ fn unusable_requests_are_explained_without_a_server() {
         ),
         (
             "postgres-locks --variant connection-lost --property lost-update --repair session-lock",
-            "without a server refusing",
+            "does not make a server reject",
         ),
     ] {
         Replay::without_servers(arguments).assert_ends(2, &[message]);

@@ -78,7 +78,7 @@ impl<'a> Timeline<'a> {
         let records = &history.records;
         if options.skew.is_some_and(|it| it < 0 || it == time::FOREVER) {
             return Err(Error::new(
-                "`--skew` must be a finite duration from 0, such as `50ms`",
+                "`--skew` must be a finite duration of 0 or more, such as `50ms`",
             ));
         }
         if options.ttl.is_some_and(|it| it <= 0) {
@@ -86,7 +86,8 @@ impl<'a> Timeline<'a> {
         }
         if history.is_untimed && options.ttl.is_some_and(|it| it != time::FOREVER) {
             return Err(Error::new(
-                "the history has no times to measure a lease by; leave out `--ttl`",
+                "the history does not have times, so a lease cannot be measured; leave out \
+                 `--ttl`",
             ));
         }
         let other = records.iter().position(|it| it.host != records[0].host);
@@ -143,7 +144,7 @@ impl<'a> Timeline<'a> {
         let has_seq = self.history.records.iter().all(|it| it.seq().is_some());
         let order = self.positions.as_ref().map(|_| {
             if has_seq {
-                "`seq` orders the events of one instant".to_owned()
+                "`seq` gives the order of events that have the same time".to_owned()
             } else {
                 "the server wrote its lines in the order of their events".to_owned()
             }

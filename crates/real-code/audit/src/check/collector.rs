@@ -280,18 +280,24 @@ impl<'a> Collector<'a> {
             let what = match kind {
                 Unmatched::Grant => "grants without a `release` or `lost`",
                 Unmatched::Hold => "`hold` lines without a `drop` or `lost`",
-                Unmatched::Call => "successful renewals, releases or holds without an open grant",
-                Unmatched::Write => "writes under no grant of the history",
-                Unmatched::Seq => "locks or data ordered by time, because a `seq` is repeated",
+                Unmatched::Call => "successful renewals, releases or `hold` lines without an \
+                     open grant",
+                Unmatched::Write => "writes for which the history does not have a grant",
+                Unmatched::Seq => "locks or data whose events are ordered by time, because a \
+                     `seq` is repeated",
                 Unmatched::SeqAgainstTime => "lines whose `seq` contradicts the times",
-                Unmatched::EarlierHold => "holds that began before their log",
+                Unmatched::EarlierHold => "times that a client already held the lock when its \
+                     log began",
             };
             let advice = match kind {
                 Unmatched::Hold if self.timeline.history.logs_only_holds => {
-                    ". A killed process logs no end, so such a hold counts only until its last line, and a later overlap would not show"
+                    ". A killed process cannot log that it has lost the lock, so the audit \
+                     counts it as the holder only until its last line, and would miss a later \
+                     overlap"
                 }
                 Unmatched::SeqAgainstTime => {
-                    ". The verdicts follow `seq`; if it is not the store's order, ignore it with `--map seq=-`"
+                    ". The audit orders the events by `seq`. If `seq` is not the order in which \
+                     the store executed them, ignore it with `--map seq=-`"
                 }
                 _ => "",
             };

@@ -172,7 +172,8 @@ pub(super) fn check(
         } else if recorded.at(latest).is_none() {
             found.add(property, Verdict::Possible, event, || Evidence {
                 message: format!(
-                    "{} writes without a grant, unless the history lacks it",
+                    "{} writes without having acquired the lock, unless the acquisition is \
+                     missing from the history",
                     timeline.client(event)
                 ),
                 events: Vec::new(),

@@ -215,7 +215,7 @@ fn anchor(timeline: &Timeline<'_>, events: &[Id]) -> Result<Id, Error> {
         Some(other) => Err(Error::at(
             timeline.history.place(other as usize),
             format!(
-                "client `{}` has another host at {}; give each process its own `client`",
+                "client `{}` has a different host at {}; give each process its own `client`",
                 timeline.client(first),
                 timeline.history.place(first as usize)
             ),
@@ -414,7 +414,7 @@ impl Client<'_, '_> {
             let (client, owner) = (timeline.client(id), timeline.history.text(owner));
             let own_grant = self.grant.map(|it| self.lock.grants[it].event);
             let evidence = || Evidence {
-                message: format!("{client}'s release ends {owner}'s grant"),
+                message: format!("{client}'s release frees the lock that {owner} holds"),
                 events: own_grant.into_iter().collect(),
                 skew: None,
             };

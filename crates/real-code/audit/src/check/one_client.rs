@@ -29,9 +29,9 @@ pub(super) fn find(found: &mut Collector<'_>) {
         if found.is_asked(property) {
             found.add(property, Verdict::Possible, 0, || Evidence {
                 message: format!(
-                    "All lines count for one client, {}, so no overlap can show. Give each process \
-                     its own log and name, or name a field that tells them apart with \
-                     `--map client=NAME`",
+                    "All lines belong to one client, {}, so the audit cannot detect an overlap. \
+                     Give each process its own log and name, or name a field that distinguishes \
+                     the processes with `--map client=NAME`",
                     timeline.client(0)
                 ),
                 events: Vec::new(),

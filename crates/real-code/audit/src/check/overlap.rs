@@ -182,8 +182,8 @@ pub(super) fn without_ends(lock: &Lock, events: &[Id], found: &mut Collector<'_>
         found.add(Property::BeliefOverlap, Verdict::Possible, new, || {
             Evidence {
                 message: format!(
-                    "{first} and then {second} acquire the lock, and nothing gives the end of any \
-                 grant. {advice}"
+                    "{first} and then {second} acquire the lock, and the history does not show \
+                     when any grant ends. {advice}"
                 ),
                 events: vec![old],
                 skew: None,
@@ -234,7 +234,9 @@ fn shared_names(spans: &[Span], found: &mut Collector<'_>) {
             let [first, second] = processes.map(|it| timeline.history.text(it));
             found.add(Property::BeliefOverlap, Verdict::Possible, span.first, || Evidence {
                 message: format!(
-                    "{first} and {second} log side by side as {}, so no overlap between them can show. Give each process its own name, or leave out a log that is a copy",
+                    "{first} and {second} both log under the name {} during the same period, so \
+                     the audit cannot detect an overlap between them. Give each process its own \
+                     name, or leave out a log that is a copy",
                     timeline.client(span.first)
                 ),
                 events: Vec::new(),
@@ -253,8 +255,8 @@ fn unlogged_overlap(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Option<E
                 format!("{first} and {second} may both believe that they hold the lock. {reason}")
             }
             None => format!(
-                "{second} still believes that it holds the lock after {first} has taken it. \
-                 The log does not show the start of {second}'s hold; add its earlier lines"
+                "{second} still believes that it holds the lock after {first} has taken it. The \
+                 log does not show when {second} got the lock; add its earlier lines"
             ),
         };
         return Some(Evidence {
@@ -275,10 +277,12 @@ fn unlogged_overlap(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Option<E
         });
     }
     let reason = if may_still_run && !timeline.history.is_election {
-        "may run two tasks at once: it starts one, and logs no end of the one before"
+        "may run two tasks at the same time: it starts a task without having logged the end of \
+         the previous task"
     } else if extent.is_acquired_again {
-        "acquires again with no end of its hold, so its log may mix two leaders. \
-         Give a file for each process, or a field that tells them apart with `--map client=NAME`"
+        "acquires the lock again without having logged that it gave up the lock, so its log may \
+         mix two leaders. Give a file for each process, or name a field that distinguishes the \
+         processes with `--map client=NAME`"
     } else {
         return None;
     };
@@ -301,11 +305,12 @@ fn missing_role(timeline: &Timeline<'_>, hold: &Span) -> Option<String> {
 fn unplaced_release(timeline: &Timeline<'_>, hold: &Span) -> Option<String> {
     let extent = hold.extent(timeline)?;
     let advice = match extent.release_lacks? {
-        Lacks::Zone => "zone. Give that of the hosts with `--time-zone=ZONE`",
+        Lacks::Zone => "zone. Give the time zone of the hosts with `--time-zone=ZONE`",
         Lacks::Date => "date. Export the log with dates",
     };
     Some(format!(
-        "The release that {} announces cannot be placed, because the line's own time has no {advice}",
+        "The time of the release that {} announces is unknown, because the line's own time has \
+         no {advice}",
         extent.until.as_ref()?.place
     ))
 }
@@ -315,7 +320,8 @@ fn restart_advice(timeline: &Timeline<'_>, hold: &Span) -> &'static str {
     if hold.has_end(timeline) {
         ""
     } else {
-        ". If it had restarted, name the first line that a start logs with `--restart=PATTERN`"
+        ". If the process had restarted, use `--restart=PATTERN` to name the first line that it \
+         logs when it starts"
     }
 }
 
@@ -412,7 +418,7 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
         let reason = if old.has_end(timeline) {
             "may still be stepping down"
         } else {
-            "logs no end of its hold, and is still running"
+            "does not log that it gave up the lock, and is still running"
         };
         message += &format!(". {first} {reason} at {}", bound.place);
         message += restart_advice(timeline, old);
@@ -421,12 +427,13 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
         message += &format!(". {reason}");
     } else if let Some(bound) = new.extent(timeline).and_then(|it| it.from.as_ref()) {
         message += &format!(
-            ". {second} logs no start of its hold, which may reach back to {}",
+            ". {second} does not log when it got the lock, which may be as early as {}",
             bound.place
         );
         if history.lacks_start_rule && timeline.record(new.first).op == Op::Hold {
-            message += ". A `hold` that a holder repeats is not a start; \
-                        give the rule for a start `op = [\"idle\", \"hold\"]`";
+            message += ". If a holder logs a `hold` line repeatedly, that line does not show \
+                 when it got the lock. In the profile, give `op = [\"idle\", \"hold\"]` to the \
+                 rule for the line that shows this";
         }
     }
     Evidence {

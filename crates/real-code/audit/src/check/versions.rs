@@ -205,8 +205,9 @@ impl<'a> Versions<'a> {
             let version = timeline.history.text(basis.name);
             Evidence {
                 message: format!(
-                    "{one}'s and {other}'s writes are both based on version `{version}`, but they may be to different data. \
-                     Give each write a `data`"
+                    "{one}'s and {other}'s writes are both based on version `{version}`, but \
+                     they may be to different data. Add a `data` field to each write, to say \
+                     what it changes"
                 ),
                 events: vec![first],
                 skew: None,
@@ -249,11 +250,14 @@ impl<'a> Versions<'a> {
         let (verdict, doubt) = match (second.is_accepted, is_rewritten) {
             _ if timeline.history.text(basis.name).is_empty() => (
                 Verdict::Possible,
-                ", if an empty or null `based-on` is the initial version. Give that a name, and leave the field out of a write without a basis. If the log does not use the field, pass `--map based-on=-`",
+                ", if an empty or null `based-on` is the initial version. Give the initial \
+                 version a name, and leave the field out of a write that does not depend on a \
+                 read. If the log does not use the field, pass `--map based-on=-`",
             ),
             (true, false) => (Verdict::Violated, ""),
             (true, true) => (Verdict::Possible, ", but that version is not unique"),
-            (false, _) => (Verdict::Possible, ", but an outcome is unknown"),
+            (false, _) => (Verdict::Possible, ", but it is not known whether both writes \
+                 succeeded"),
         };
         found.add(Property::LostUpdate, verdict, second.event, || {
             let [a, b] = [first, second].map(|it| timeline.client(it.event));

@@ -48,7 +48,11 @@ fn waits(holds: &[&Span], found: &mut Collector<'_>) {
         {
             doubt(old, new, found, |first, second| {
                 format!(
-                    "{second} waits for the lock without an error, but gets it only {} after the last sign of {first}'s hold. Different zones would explain that, and may hide an overlap. If all logs are in UTC, pass `--time-zone=UTC`. Otherwise give each file its zone, as in `--time-zone={}=+01:00`",
+                    "{second} waits for the lock without an error, but gets it only {} after the \
+                     last line that shows {first} as the holder. Different time zones would \
+                     explain that, and may hide an overlap. If all logs are in UTC, pass \
+                     `--time-zone=UTC`. Otherwise give each file its zone, as in \
+                     `--time-zone={}=+01:00`",
                     show(gap),
                     file(timeline, hold)
                 )
@@ -92,7 +96,10 @@ fn expiries(holds: &[&Span], found: &mut Collector<'_>) -> BTreeMap<Name, usize>
             let sign = if hold.first == new.first { '+' } else { '-' };
             doubt(old, new, found, |first, second| {
                 format!(
-                    "By the expiry times that they log, {second}'s clock is {} ahead of {first}'s, so their holds cannot be compared. Give each file its zone, as in `--time-zone={}={sign}{:02}:{:02}`. If their leases differ instead, give both the same zone",
+                    "By the expiry times that they log, {second}'s clock is {} ahead of \
+                     {first}'s, so the times at which they held the lock cannot be compared. \
+                     Give each file its zone, as in `--time-zone={}={sign}{:02}:{:02}`. If \
+                     their leases differ instead, give both the same zone",
                     show(difference),
                     file(timeline, hold),
                     minutes / 60,

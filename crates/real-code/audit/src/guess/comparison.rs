@@ -41,7 +41,7 @@ pub(super) fn doubt_differences(
         result.possible += std::mem::take(&mut result.violations);
         for finding in &mut result.findings {
             let condition = condition(reading, finding);
-            finding.message += &format!(". That is so if {condition}");
+            finding.message += &format!(". This finding applies only if {condition}");
         }
     }
 }

@@ -34,7 +34,8 @@ pub(super) fn other_unit(history: &History, default: Option<Nanos>) -> Result<Op
     let is_wrong = are_most_short && other_call.map_or(short > 1, |call| typical < call);
     if is_wrong && let Some(first) = history.records.iter().position(is_short) {
         let message = format!(
-            "in {}, the typical lease is only {}, and most leases are shorter than their own calls; {ADVICE}",
+            "if leases are in {}, the typical lease is only {}, and most leases are shorter than \
+             the calls that request them; {ADVICE}",
             history.ttl_unit().name(),
             show(typical),
         );

@@ -46,7 +46,7 @@ pub(super) fn check(history: &History, judge: Judge<'_>) -> Result<Report, Error
     report.terms = std::mem::take(&mut other.terms);
     prefer_violations(&mut report, &other);
     let advice = if history.has_possible_extents {
-        "name a line that only a start logs with `--restart=PATTERN`"
+        "use `--restart=PATTERN` to name a line that the process logs only when it starts"
     } else {
         "log a `drop` after its last line, or name a field that differs after a restart with \
          `--map client=NAME`"

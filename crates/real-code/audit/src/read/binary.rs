@@ -3,7 +3,8 @@
 use crate::stamp;
 
 const NOT_TEXT: &str = "the line is binary data; unpack the file, or remove the data";
-const LOST_LINES: &str = "the line has a run of NUL bytes, which a crash leaves in place of lost lines; remove it to judge the rest";
+const LOST_LINES: &str = "the line has a run of NUL bytes, which a crash leaves in place of lost \
+     lines; remove the line to audit the rest";
 
 /// About two fifths of random bytes are not UTF-8, and a tenth are control characters. Text in another encoding has none of these.
 const MOST_INVALID: usize = 24;

@@ -397,11 +397,12 @@ impl Events {
         if has_events {
             let count = other.count;
             let warning =
-                format!("lines about other things: {count}, first at {name}:{first}{words}");
+                format!("lines that were not recognised as lock events: {count}, first at \
+                     {name}:{first}{words}");
             self.history.warnings.push(warning);
             if dialect.profile.is_some() {
-                let advice = "If a line that no rule fits takes the lock or writes the data, add a \
-                              rule for it to the file of `--profile`";
+                let advice = "If a line that does not match any rule takes the lock or writes \
+                     the data, add a rule for it to the file of `--profile`";
                 self.history.advice_on_other_lines = Some(advice.to_owned());
             }
             return Ok(());
@@ -438,7 +439,8 @@ impl Events {
         match self.quiet_files.drain(..).next() {
             Some((_, error)) if !self.import.has_matches() => return Err(error),
             Some((name, _)) => {
-                let advice = "Unless they are rotated files, check the log's level";
+                let advice = "Unless they are rotated files, check that the log level includes \
+                     the lock's messages";
                 let warning =
                     format!("files without a lock event: {count}, first {name}. {advice}");
                 self.history.warnings.push(warning);
@@ -458,7 +460,8 @@ impl Events {
             return Ok(());
         };
         Err(Error::new(format!(
-            "no event has the field of `--map {}={name}`; correct its name, or leave it out{}",
+            "no event has the field that `--map {}={name}` names; correct its name, or leave it \
+             out{}",
             NAMES[field],
             self.ignored.titled(". Unused fields").unwrap_or_default()
         )))
@@ -504,7 +507,8 @@ impl Events {
         assumptions.extend(self.unmapped.titled(unmapped));
         if self.has_empty_lock && self.seen[LOCK] {
             warnings.push(
-                "an empty `lock` counts as absent; if it is a lock of its own, give it a name"
+                "an empty `lock` is treated as missing; if it stands for a separate lock, give \
+                 that lock a name"
                     .to_owned(),
             );
         }

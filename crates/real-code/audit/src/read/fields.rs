@@ -225,7 +225,7 @@ impl<'a> Field<'a, '_> {
             Scalar::Text(text) => Ok(Some(Cow::Borrowed(text))),
             Scalar::Integer(number) => Ok(Some(number.to_string().into())),
             Scalar::Float(number) if number.abs() <= EXACT => Ok(Some(number.to_string().into())),
-            Scalar::Float(_) => Err(self.wrong("that may be rounded; write it as a string")),
+            Scalar::Float(_) => Err(self.wrong("that number may be rounded; write it as a string")),
             _ => Err(self.wrong("expected a string or a number")),
         }
     }

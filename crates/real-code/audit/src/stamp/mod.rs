@@ -212,7 +212,7 @@ pub(crate) fn instant(text: &str, given: Option<Zone>) -> Option<Result<Nanos, S
             _ => Err(zone.ambiguity()),
         },
         (None, None) => Err(
-            "expected a time with its zone; give that of the log, as in `--time-zone UTC`"
+            "expected a time with its zone; give the log's time zone, as in `--time-zone UTC`"
                 .to_owned(),
         ),
     };

@@ -219,7 +219,7 @@ fn an_event_that_may_be_misplaced_gets_a_warning() {
     ] {
         let log = format!("2026-03-04T10:00:10.1Z stdout F {own} became leader");
         let warnings = report(&files_with(Some(&profile), &[("a", &log)])).warnings;
-        assert_eq!(warnings.concat().contains("misplaced"), warns, "{own}");
+        assert_eq!(warnings.concat().contains("wrong time"), warns, "{own}");
     }
 }
 
@@ -231,7 +231,7 @@ fn assert_remark(layout: &'static str, expected: &str) {
         let line = written((0, layout), time, "became leader");
         let log = written(collector, time + SignedDuration::from_secs(20), &line);
         let report = report(&files_with(Some(&profile), &[("a", &log)]));
-        let remark = if report.warnings.concat().contains("misplaced") {
+        let remark = if report.warnings.concat().contains("wrong time") {
             "warning"
         } else if report.assumptions.concat().contains("no number between") {
             "assumption"
@@ -297,7 +297,7 @@ fn an_earlier_time_gets_a_warning_only_if_every_event_has_one() {
         let log = format!("{first}\n{last}");
         let report = report(&files_with(Some(&profile), &[("a", &log)]));
         assert_eq!(
-            report.warnings.concat().contains("misplaced"),
+            report.warnings.concat().contains("wrong time"),
             warns,
             "{log}"
         );
@@ -366,7 +366,7 @@ fn other_signs_of_different_zones_get_a_warning() {
             Some(&profile),
             &[("a", &first), ("b", &second)],
         ));
-        report.warnings.concat().contains("misplaced")
+        report.warnings.concat().contains("wrong time")
     };
     for layout in [
         "Mar  4 10:00:00 host app[81]: 2026-03-04 HOUR:00:00,123 TEXT",

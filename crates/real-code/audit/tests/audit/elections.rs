@@ -191,7 +191,7 @@ fn a_profile_without_a_kind_only_warns_of_a_contradiction() {
         };
         let history = read_with(&log, dialect).unwrap();
         assert_eq!(verdict(&history), expected);
-        assert!(report(&history).warnings[0].contains("start is not logged: 1, first at log:3"));
+        assert!(report(&history).warnings[0].contains("acquisition is not logged: 1, first at log:3"));
     }
 }
 
@@ -373,7 +373,7 @@ fn a_follower_does_not_excuse_two_logs_under_one_name() {
         assert_eq!(verdict(&history), expected);
         assert!(
             expected == NotSeen
-                || finding(&history).starts_with("n1 and n2 log side by side as pg")
+                || finding(&history).starts_with("n1 and n2 both log under the name pg")
         );
     }
 }

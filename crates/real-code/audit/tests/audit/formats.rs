@@ -113,7 +113,7 @@ fn a_stray_line_is_skipped() {
         let history = read([stray, JSON.as_bytes(), stray].concat());
         assert!(
             report(history.as_ref().unwrap()).warnings[0]
-                .starts_with("lines about other things: 2")
+                .starts_with("lines that were not recognised as lock events: 2")
         );
         assert_same(history, "");
     }
@@ -251,7 +251,7 @@ fn other_lines_are_counted() {
     let history = read_mapped(&text, "skip=get");
     assert_eq!(
         report(history.as_ref().unwrap()).warnings[0],
-        "lines about other things: 4, first at log:1; their events: `get`"
+        "lines that were not recognised as lock events: 4, first at log:1; their events: `get`"
     );
     assert_same(history, &text);
 }

@@ -115,7 +115,7 @@ fn a_mapped_field_that_no_event_has_is_refused() {
     for aliases in ["ttl=leas", "ttl=other", "ttl=lease,lock=a.b"] {
         let error = read_mapped(log, aliases).unwrap_err().message;
         assert!(
-            error.starts_with("no event has the field of `--map"),
+            error.starts_with("no event has the field that `--map"),
             "{error}"
         );
     }

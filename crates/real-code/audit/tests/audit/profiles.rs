@@ -245,7 +245,7 @@ fn a_collector_names_the_clients_of_a_mixed_log() {
     }
     let unnamed = read(mixed("LINE")).unwrap();
     assert_eq!(verdict(&unnamed), Possible);
-    assert!(finding(&unnamed).contains("no overlap can show"));
+    assert!(finding(&unnamed).contains("cannot detect an overlap"));
 }
 
 #[test]
@@ -258,7 +258,7 @@ fn a_file_with_its_own_events_needs_no_profile() {
     assert_eq!((history.len(), history.calendar_time(0)), (1, None));
     assert_eq!(
         report(&history).warnings[0],
-        "lines about other things: 3, first at log:1"
+        "lines that were not recognised as lock events: 3, first at log:1"
     );
 }
 
@@ -512,7 +512,7 @@ ttl = "{seconds}s"
     .unwrap();
     let expected = read("op=acquire result=ok client=é start=5 end=5 ttl=3s").unwrap();
     assert_eq!((history.len(), history.event(0)), (1, expected.event(0)));
-    assert!(report(&history).warnings[0].starts_with("lines about other things: 1"));
+    assert!(report(&history).warnings[0].starts_with("lines that were not recognised as lock events: 1"));
     for (right, wrong, message) in [
         ("when", "if", "1: unknown key `if`"),
         ("\"info|warn\"", "200", "1: expected a string"),

@@ -354,7 +354,7 @@ fn a_task_without_an_end_may_run_while_its_process_logs() {
         let history = two_logs(spring, &log, &[(20, locked), (25, finished)]);
         assert_eq!(verdict(&history), expected, "{rest:?}");
         let assumptions = report(&history).assumptions.concat();
-        assert!(assumptions.contains("over after the last line of its process"));
+        assert!(assumptions.contains("stops holding it after the last line of its process"));
     }
     let new_process = spring(22, refused).replace("DEBUG 1", "DEBUG 2");
     let log = [spring(0, locked), new_process].join("\n");

@@ -77,5 +77,5 @@ fn a_line_that_holders_repeat_is_no_start() {
     let explicit = RULES.replacen("'hold'", "['idle', 'hold']", 1);
     let unrepeated = history("election", &explicit, [&[(1, UP), (20, DOWN)], &standby]);
     assert_eq!(verdict(&unrepeated), Possible);
-    assert!(finding(&unrepeated).ends_with("may reach back to b:1"));
+    assert!(finding(&unrepeated).ends_with("may be as early as b:1"));
 }

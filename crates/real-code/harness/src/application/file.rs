@@ -51,7 +51,8 @@ impl Application {
         if ["run", "checks"].iter().all(|it| root.entry(it).is_none()) {
             return Err(Error::new(format!(
                 "{} is not an application file, because it has neither `run` nor `checks`. \
-                 `fencepost new NAME --application` writes one; a model needs `fencepost check`",
+                 `fencepost new NAME --application` writes an application file. To check a \
+                 model, use `fencepost check`",
                 shown.escape_debug()
             )));
         }
@@ -150,7 +151,7 @@ fn named_kind(entry: &Entry) -> Result<ServerKind, SpecError> {
             .help(["the test starts a private server, and sets the variable to its URL"])),
         _ if is_path(entry) => Err(value
             .error("names a server file that does not exist")
-            .help(["a path starts at the directory of the application file"])),
+            .help(["the path is relative to the directory of the application file"])),
         text => ServerKind::parse(text).map_err(|_| {
             let mut names = Vec::from_iter(server_kind::names().map(|it| it.get_name().to_owned()));
             names.push(RECORDER.to_owned());
@@ -180,15 +181,15 @@ fn variable(entry: &Entry, earlier: &[Server]) -> Result<String, SpecError> {
         "is not the name of a variable; use letters, digits and underscores, as in `REDIS_URL`"
             .to_owned()
     } else if RESERVED_VARIABLES.contains(&name) || name.starts_with("FENCEPOST") {
-        "has another use; choose a name such as `REDIS_URL`".to_owned()
+        "is reserved; choose a name such as `REDIS_URL`".to_owned()
     } else if name.ends_with("_HOST") || name.ends_with("_PORT") {
         format!(
-            "would get a URL; write `{}_URL`, which sets the host and the port too",
+            "would be set to a whole URL; write `{}_URL`, which sets the host and the port too",
             stem(name)
         )
     } else if let Some(other) = earlier.iter().find(|it| stem(&it.variable) == stem(name)) {
         format!(
-            "would share variables with `{}`; rename one",
+            "would share variables with `{}`; rename one of the two",
             other.variable
         )
     } else {
@@ -252,7 +253,7 @@ fn check(entry: &Entry, servers: Option<&[Server]>, errors: &mut Errors) -> Opti
         Some("use only ASCII letters, digits, `-` and `_`, as in `[checks.billed-once]`")
     } else {
         let help =
-            "an expectations file has another use for that name; choose one such as `billed-once`";
+            "that name is reserved in expectations files; choose a name such as `billed-once`";
         RESERVED_CHECKS.contains(&name).then_some(help)
     };
     if let Some(help) = help {
@@ -343,11 +344,11 @@ mod tests {
             ("\nquery =", "\nrun =", "only for a `query`"),
             ("\nexpect =", "\n# expect =", "`expect`"),
             ("format = 3", "format = 4", "newer Fencepost"),
-            ("REDIS_URL =", "PORT =", "another use"),
+            ("REDIS_URL =", "PORT =", "is reserved"),
             ("REDIS_URL =", "REDIS_HOST =", "write `REDIS_URL`"),
             ("REDIS_URL =", "DATABASE =", "would share"),
             ("REDIS_URL =", "recovery =", "belongs above"),
-            ("checks.billed-once", "checks.format", "another use"),
+            ("checks.billed-once", "checks.format", "is reserved"),
             (
                 "checks.billed-once",
                 "checks.'billed once'",

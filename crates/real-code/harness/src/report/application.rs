@@ -27,29 +27,34 @@ impl Premise {
                  what was read."
             }
             Premise::Overlap => {
-                "One statement is not atomic against another. Let a unique index refuse the second row, or lock the row that \
-                 the statement chooses, with FOR UPDATE."
+                "A single SQL statement can still race with another statement. Add a unique \
+                 index that rejects the second row, or use FOR UPDATE to lock the row that the \
+                 statement selects."
             }
             Premise::Race => {
-                "Both copies do the same work. Let one claim it in an atomic request, or let the server refuse the second \
-                 write, with a unique key or an idempotency key."
+                "Both copies do the same work. Make a copy claim the work in one atomic request \
+                 before it starts, or make the server reject the second write, with a unique \
+                 key or an idempotency key."
             }
             Premise::LateWrite {
                 has_lost_lease: true,
             } => {
-                "A copy can stall before a write for longer than any lease. Let the server refuse the late write, with a \
-                 condition in the write, a unique key, an idempotency key or a fencing token."
+                "A copy can stall before a write for longer than any lease. Make the server \
+                 reject the late write, with a condition in the write, a unique key, an \
+                 idempotency key or a fencing token."
             }
             Premise::LateWrite { .. } => {
-                "A copy can be held up while its rival does the work. Let the server refuse the late write, with a \
-                 condition in the write, a unique key or an idempotency key."
+                "One copy can be delayed while another copy does the work. Make the server \
+                 reject the late write, with a condition in the write, a unique key or an \
+                 idempotency key."
             }
             Premise::Repetition => {
-                "Make that write safe to repeat: give it a condition or an idempotency key, or do and record the work in one \
-                 transaction."
+                "Make that write safe to repeat: give it a condition or an idempotency key, or \
+                 do the work and record it as done in one transaction."
             }
             Premise::NoExpiry => {
-                "The key is taken without an expiry, so it outlives its holder. Let it expire, in the request that takes it."
+                "The key is set without an expiry, so it remains after its holder is gone. Set \
+                 the expiry in the same request that sets the key."
             }
             Premise::SkippedCleanup => Defect::SkippedCleanup.repair(),
             Premise::Collision => Defect::UnexpectedExit.repair(),
@@ -110,7 +115,7 @@ impl Failure {
                     )
                 }
                 Some(Sequel::Heals { after, .. }) => format!(
-                    " The check holds only {} after the faults end.",
+                    " The check passes later, but only {} after the faults have ended.",
                     shown_duration(after)
                 ),
             }
@@ -179,7 +184,7 @@ impl Report {
     fn application_title(&self, application: &Application) -> String {
         let servers = Some(&self.findings.server).filter(|it| !it.is_empty());
         paragraph(&format!(
-            "{}: {} copies{}, with a lease of {}, every {}",
+            "{}: {} copies{}, with a lease of {}, running every {}",
             application.path,
             self.options.most_workers(),
             servers.map(|it| format!(" on {it}")).unwrap_or_default(),
@@ -272,7 +277,8 @@ impl Report {
             .zip(self.options.recovery);
         note.map_or_else(String::new, |((schedule, after), recovery)| {
             format!(
-                " In {schedule}, the copies need {} to recover, so the test used {}. Set that, or the time that you can accept.",
+                " In {schedule}, the copies need {} to recover, so the test used {}. Put that \
+                 setting in the application file, with the longest time that you can accept.",
                 shown_duration(*after),
                 recovery_setting(recovery)
             )
@@ -282,7 +288,8 @@ impl Report {
     fn evidence(&self) -> Vec<String> {
         let baseline = &self.findings.baseline;
         let text = format!(
-            "A lone copy passes all checks within {}. These checks fail if the program never runs, so they work: {}.",
+            "A copy that runs alone passes all checks within {}. These checks fail if the \
+             program never runs, which shows that they can detect missing work: {}.",
             shown_duration(baseline.work),
             joined(baseline.failing_at_first.keys().map(|it| &it.name), ", ")
         );
@@ -306,8 +313,9 @@ impl Report {
     pub(super) fn refusal_warning(&self) -> Option<String> {
         let refused = Some(&self.findings.refused).filter(|it| !it.is_empty())?;
         Some(format!(
-            "Warning: the program was refused connections to {}, so what it does there was not tested. Add a server to \
-             `[servers]`, such as `http`, and point the program at its variable.",
+            "Warning: the test refused the program's connections to {}, so what the program does \
+             there was not tested. Add a server such as `http` to `[servers]`, and make the \
+             program use the address in that server's environment variable.",
             joined(refused, ", ")
         ))
     }
@@ -325,7 +333,8 @@ impl Report {
                     format!(" ({kinds})")
                 };
                 format!(
-                    "{}{kinds}; orders with up to {}. Most repeated requests get no faults",
+                    "{}{kinds}; up to {} (a yield lets the other copies go first). Faults are \
+                     not injected at most repetitions of a request",
                     self.fault_bound(),
                     count(options.yields(), "yield")
                 )
@@ -338,7 +347,8 @@ impl Report {
         let baseline = &self.findings.baseline;
         let idle = (baseline.pause + baseline.recovery).saturating_sub(baseline.work);
         format!(
-            " A pause lasts up to {}. A copy can stop a request unnoticed if it is rarer than every {}.",
+            " A pause lasts up to {}. If a copy normally sends a request less often than every \
+             {}, the test may not notice that the copy has stopped sending it.",
             shown_duration(baseline.pause),
             shown_duration(idle / 2)
         )
@@ -349,13 +359,15 @@ impl Report {
         let mut text = format!("Bounds: {}.", self.application_schedules());
         if self.schedules() > 0 {
             text += &format!(
-                " The checks run {} after the last fault, so they miss harm that heals.{}",
+                " The checks run {} after the last fault, so they miss wrong data that is \
+                 corrected before then.{}",
                 shown_duration(baseline.recovery),
                 self.time_bounds()
             );
         }
         if self.findings.can_replay_setup {
-            text += " Where possible, `setup` was replayed; FENCEPOST_TRACE=0 runs it each time.";
+            text += " Where possible, the test replayed the requests of `setup` instead of \
+                 running it; FENCEPOST_TRACE=0 runs it each time.";
         }
         text + " Races between a copy's threads are not explored." + &self.server_bounds()
     }

@@ -78,7 +78,7 @@ impl Report {
         match (self.schedules(), &self.options.schedule) {
             (0, _) => format!("No schedule has run{}.", self.in_this_part()),
             (_, Some(schedule)) => format!(
-                "Only the schedule `{schedule}`.{}{caveat}",
+                "Only the schedule `{schedule}` was run.{}{caveat}",
                 self.server_bounds()
             ),
             (runs, None) => format!(

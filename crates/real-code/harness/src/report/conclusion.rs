@@ -26,12 +26,13 @@ fn labelled(label: &str, defects: impl IntoIterator<Item = Defect>) -> String {
 fn similar_design(class: &Class) -> Option<&'static str> {
     Some(match (class.property, class.defects.first()) {
         (Property::UnfinishedWork, Some(Defect::AbandonedWork)) => "a maximum holding time",
-        (Property::SlowHandover, Some(Defect::StalledWaiter)) => "a waiter that only polls",
+        (Property::SlowHandover, Some(Defect::StalledWaiter)) => "waiting workers to poll, \
+             without being notified of a release",
         (Property::SlowHandover, _) => "a minimum holding time",
         (_, Some(Defect::SpinningWaiter)) => "polling without a sleep",
         (_, Some(Defect::FatalExit)) => "an exit and a restart",
         (_, Some(Defect::UnexpectedExit)) => "a copy to exit with an error while another works",
-        (_, Some(Defect::NeedlessWait)) => "so long a backoff",
+        (_, Some(Defect::NeedlessWait)) => "such a long backoff",
         _ => return None,
     })
 }
@@ -107,7 +108,8 @@ impl Report {
                 let data = if !findings.traits.judges_data() {
                     "The safety of the data was not checked"
                 } else if findings.traits.has_tokens {
-                    "The data is not safe despite the fencing tokens; to test the fencing, leave out that option"
+                    "The data is not safe despite the fencing tokens; to test the fencing, leave \
+                     out --accept lease"
                 } else {
                     "The data is not safe unless the store rejects late writes"
                 };
@@ -125,7 +127,7 @@ impl Report {
                 format!("Passed: {} lists every finding.", file.display())
             }
             (Status::Passed, Some(file)) => format!(
-                "Passed: the findings are those of {}.{}",
+                "Passed: the findings are the same as in {}.{}",
                 file.display(),
                 labelled("Expected", rules.defects_with(Standing::Expected))
             ),
@@ -159,8 +161,9 @@ impl Report {
     }
 
     fn fence_remark(&self) -> String {
-        let remark = "The data has a fence: when the test took the lock from a holder just before its write, no data was lost. \
-                      That fence does not protect anything else that a holder does, such as a call to another service.";
+        let remark = "The data is protected by fencing: when the test took the lock from a \
+             holder just before its write, no data was lost. Fencing does not protect anything \
+             else that a holder does, such as a call to another service.";
         joined(self.relies_on_fence().then(|| paragraph(remark)), "")
     }
 
@@ -222,8 +225,10 @@ impl Report {
         } else if traits.is_semaphore {
             "Any semaphore whose permits expire can have too many holders. If that is harmless, use --accept lease."
         } else {
-            "Any lock that expires can have two holders, and no worker writes `data`, so nothing shows that this is harmless. \
-             Let the work append its name to `data`, with your fence, or use --accept lease to test only the lock library."
+            "Any lock that expires can have two holders. The test cannot tell whether that is \
+             harmless, because the workers do not write `data`. Make each worker append its \
+             name to `data`, with the same fencing as your real writes, or use --accept lease \
+             to test only the lock library."
         }
     }
 

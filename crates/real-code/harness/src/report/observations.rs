@@ -9,20 +9,23 @@ use crate::time::shown_duration;
 fn advice(ambiguity: Ambiguity) -> &'static str {
     match ambiguity {
         Ambiguity::UndeclaredError => {
-            "That may only mean that the lock is taken. Declare which errors do, as with `job.taken` in Python, \
-             and the others will fail the test"
+            "That error may only mean that the lock is taken. Declare which errors have this \
+             meaning, as with `job.taken` in Python. Any other error will then fail the test"
         }
         Ambiguity::UnreportedError => {
-            "The test cannot tell whether that is an error of the lock. The support file of \
-             `fencepost new --worker` reports those"
+            "The test cannot tell whether that error comes from the lock. To report the lock's \
+             errors to the test, use the support file that `fencepost new --worker` writes"
         }
         Ambiguity::LateHandover => {
-            "That is right for slow polling or a minimum holding time. If it stays so with a longer --lease, \
-             check that the release works, and that the waiter does not sleep until the lease ends"
+            "That is expected if the waiter polls slowly, or if the lock has a minimum holding \
+             time. If it also happens with a longer --lease, check that the release works, and \
+             that the waiter does not sleep until the lease ends"
         }
-        Ambiguity::EarlyStop => "Unless you intend so wide a margin, check the holder's deadline",
+        Ambiguity::EarlyStop => "Unless you intend such a wide safety margin, check how the \
+             holder computes its deadline",
         Ambiguity::IgnoredRenewal => {
-            "These renewals get no faults, so a broken lock can pass. Narrow `ignored-requests` or `ignored-patterns`"
+            "Faults are not injected at these renewals, so a broken lock can pass. Change \
+             `ignored-requests` or `ignored-patterns` so that the renewals do not match"
         }
     }
 }
@@ -74,7 +77,8 @@ impl Report {
             .wait
             .is_some_and(|it| !it.spins && it.requests > 0 && it.requests + 1 >= it.length);
         let spin = may_spin.then(|| {
-            "Warning: a waiter sends a request each millisecond. Check the unit of its sleep."
+            "Warning: a waiting worker sends a request every millisecond. Check the time unit of \
+             its sleep."
                 .to_owned()
         });
         let warnings = seen.ambiguities.iter().map(|(kind, (schedule, what))| {

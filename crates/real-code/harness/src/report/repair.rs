@@ -7,8 +7,9 @@ use crate::findings::{Example, Premise};
 use crate::property::Property;
 
 /// The repair for code that works without the earlier fault. The usual repair of the defect does not apply to such code.
-const AFTER_FAULT: &str = "The same round works without the earlier fault. Clear what the worker remembers about its lock \
-    after a fault too, and set up again what the server may have lost: a connection, a session or a script.";
+const AFTER_FAULT: &str = "The worker can take and use the lock again only if there was no \
+     earlier fault. After a fault, clear the worker's local state about the lock. Also set up \
+     again whatever the server may have lost, such as a connection, a session or a script.";
 
 impl Example {
     /// The repair for one of its defects, or for its check. An application gets a repair only if its run shows the premise.

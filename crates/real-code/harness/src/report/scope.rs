@@ -19,9 +19,10 @@ use crate::findings::Lifetime;
 use crate::names::name_of;
 use crate::server_kind::ServerKind;
 
-const SHORTENED_RUNS: &str = " A run ended early if a passing run had had the same data and files at the same time, and a job \
-    did not start again where it was known to change nothing. This assumes that the program keeps no state elsewhere; \
-    FENCEPOST_TRACE=0 runs everything.";
+const SHORTENED_RUNS: &str = " To save time, the test ended a run early if a passing run had \
+     reached the same data and files at the same time, and did not start a job that was known \
+     to change nothing. This assumes that the program does not keep state anywhere else; \
+     FENCEPOST_TRACE=0 runs everything.";
 
 fn alternatives(texts: &[String]) -> String {
     joined(
@@ -35,11 +36,11 @@ impl Report {
     pub(super) fn server_bounds(&self) -> String {
         let (ignored, mut text) = (&self.findings.ignored_requests, String::new());
         if !ignored.is_empty() {
-            text = format!(" Requests with {} got no faults.", alternatives(ignored));
+            text = format!(" Faults were not injected at requests with {}.", alternatives(ignored));
         }
         text += &self.atomic_statements();
         if self.options.fork && self.status_of_findings() == Status::Passed {
-            text += " With --fork, imports did not run again at each start.";
+            text += " With --fork, the program's imports did not run again at each start.";
             if self.findings.has_late_imports {
                 text += " That includes the packages that the program imports later, except in one schedule of each kind.";
             }
@@ -48,7 +49,8 @@ impl Report {
             text += SHORTENED_RUNS;
         }
         if self.findings.has_ordered_waiters {
-            text += " PostgreSQL's waiters were tried in one order, oldest connection first.";
+            text += " Sessions that waited in PostgreSQL were tried in only one order, oldest \
+                 connection first.";
         }
         text
     }
@@ -61,7 +63,7 @@ impl Report {
             return String::new();
         }
         format!(
-            " No round followed the fault in {} with {}.",
+            " Taking the lock again after the fault was not tested in {} with {}.",
             count(missing.len(), "schedule"),
             joined(missing.values().into_set(), " or ")
         )
@@ -97,7 +99,7 @@ impl Report {
         let quoted = |key: &Vec<u8>| format!("`{}`", key.escape_ascii());
         let mut text = match &traits.lock_key {
             Some(key) => format!("The lock's key is {}", quoted(key)),
-            None => "No key shows who has the lock".to_owned(),
+            None => "The test did not find a key that shows who holds the lock".to_owned(),
         };
         if !traits.other_keys.is_empty() {
             text += &format!(
@@ -110,11 +112,12 @@ impl Report {
         }
         Some(
             text + if traits.lifetime == Lifetime::Unlimited {
-                ". The lock was not seen to expire, so an expired lease cannot explain a violation."
+                ". The test did not see the lock expire, so an expired lease cannot explain a \
+                 violation."
             } else if traits.has_fixed_lease {
                 ". A holder never renews its lease."
             } else if traits.renews && !traits.extends_lease {
-                ". A holder's requests were not seen to extend its lease."
+                ". The test did not see a holder's requests extend its lease."
             } else {
                 "."
             },
@@ -136,13 +139,15 @@ impl Report {
                 && kind.needs_consent()
                 && !findings.traits.consents.contains(&kind)
             {
-                "the workers do not opt in (`fencepost new --worker` writes one that does)"
+                "the workers do not opt in to these faults (`fencepost new --worker` writes a \
+                 worker that does)"
             } else if findings.was_stopped && options.supports(kind) {
                 "the search was stopped"
             } else if options.application.is_some() {
-                "no run that passes has a request that allows it"
+                "the passing runs do not have a request at which such a fault can be injected"
             } else {
-                "no request of these workers to this server allows it"
+                "these workers do not send this server a request at which such a fault can be \
+                 injected"
             };
             (kind, reason)
         };
@@ -155,8 +160,9 @@ impl Report {
         // A schedule is planned from an earlier run. It has diverged if it did not repeat that run's steps up to its new fault.
         let diverged = findings.diverged.first().map(|first| {
             format!(
-                "Warning: {} did not repeat the steps before the fault, first {first}. The {subject} or a \
-                 server has a race or randomness that the seed does not control, so other runs may find more.",
+                "Warning: {} did not repeat the steps before the fault (the first is {first}). \
+                 The {subject} or a server has a race or randomness that the seed does not \
+                 control, so running the test again may find more.",
                 count(findings.diverged.len(), "schedule")
             )
         });
@@ -174,9 +180,11 @@ impl Report {
                     "Warning: an error ended the search, so there may be more findings: {error}"
                 ),
                 None if self.options.application.is_some() => {
-                    "Warning: the last findings before the stop were not run a second time, nor for longer.".to_owned()
+                    "Warning: the search was stopped before it could confirm its last findings \
+                     with a second run and with a longer run.".to_owned()
                 }
-                None => "Warning: the last findings before the stop were not run a second time."
+                None => "Warning: the search was stopped before it could confirm its last \
+                     findings with a second run."
                     .to_owned(),
             }
         });
@@ -198,21 +206,28 @@ impl Report {
             "Warning: a worker releases the lock before it prints `drop`, which looks like an overlap. Print `drop` first.".to_owned()
         });
         let exits = (!findings.traits.lingers && self.schedules() > 0).then(|| {
-            let cause = if findings.traits.reports_errors { "a worker exits before its support file can let it linger. Check that the release does not \
-            end the process" } else { "the workers exit at once, which ends their sessions and watchdogs. Let them sleep for \
-            FENCEPOST_LINGER_MS first" };
-            format!("Warning: leaks were not tested, because {cause}.")
+            let cause = if findings.traits.reports_errors {
+                "a worker exits before its support file can keep it running after the release. \
+                 Check that the release does not end the process"
+            } else {
+                "the workers exit immediately, which ends their sessions and watchdogs. Make them \
+                 sleep for FENCEPOST_LINGER_MS milliseconds before they exit"
+            };
+            format!("Warning: leaked locks were not tested, because {cause}.")
         });
         // The count is one holder for each permit, and two waiters.
         let (options, needed) = (&self.options, self.options.permits() + 2);
         let lacks_worker = options.server.file().is_some()
             && options.schedule.is_none()
             && options.most_workers() < needed;
-        let releases = lacks_worker.then(|| format!("Warning: without a key, a release of another's lock shows only with --workers {needed}."));
+        let releases = lacks_worker.then(|| format!("Warning: the test cannot see this server's \
+             keys, so it needs --workers {needed} to detect a worker that releases another \
+             worker's lock."));
         let added_worker = findings.added_worker_obstacle.as_ref().map(|reason| {
             format!(
-                "Warning: no schedule has a second waiter, because {reason}. `--workers {needed}` shows its output, \
-                 and `--workers {}` turns this warning off.",
+                "Warning: the test could not add a second waiting worker, because {reason}. \
+                 `--workers {needed}` shows that worker's output, and `--workers {}` turns this \
+                 warning off.",
                 needed - 1
             )
         });
@@ -235,8 +250,9 @@ impl Report {
         names.retain(|it| !self.findings.ignored_requests.contains(it));
         (!names.is_empty() && self.schedules() > 0).then(|| {
             format!(
-                "Warning: the server file ignores requests with {}, but the acquisition is one, so they count like \
-                 any other. `ignored-patterns` can match only handshakes and heartbeats.",
+                "Warning: the server file ignores requests with {}, but the request that \
+                 acquires the lock matches too, so the test does not ignore them. Use \
+                 `ignored-patterns` to match only handshakes and heartbeats.",
                 alternatives(&names)
             )
         })
@@ -274,13 +290,14 @@ impl Report {
         let keepalive = if options.server.relies_on_keepalives()
             || findings.traits.outlives_isolation
         {
-            " TCP keepalives are not simulated, so a lock that an isolated session keeps is not reported."
+            " TCP keepalives are not simulated, so the test does not report a lock that stays \
+             with the session of a worker that is cut off."
         } else {
             ""
         };
         let (rounds, servers) = (self.missing_rounds(), self.server_bounds());
         let threads = if findings.traits.has_threads {
-            "two threads of A get faults only at their releases"
+            "faults are injected into A's two threads only when they release the lock"
         } else {
             "races between a worker's threads are not explored"
         };
@@ -306,7 +323,7 @@ impl Report {
             more => format!(", of {more} kinds"),
         };
         match options.application {
-            Some(_) => text + ". Most repeated requests get no faults",
+            Some(_) => text + ". Most repeated requests are not tested with faults",
             None if options.workloads().len() < 3 => {
                 text + &format!(". Only the {}", self.workloads())
             }
@@ -333,18 +350,20 @@ impl Report {
         // Two waiters can race for the lock only if there are two workers more than permits.
         let takeovers = match options.permits() + 2 {
             needed if options.adds_worker() && findings.added_worker_obstacle.is_none() => {
-                format!("; a second waiter in a few schedules (--workers {needed} has it in all)")
+                format!("; a second waiting worker in a few schedules (--workers {needed} adds \
+                     it to all schedules)")
             }
             needed if options.most_workers() < needed => {
-                format!("; one waiter (--workers {needed} lets two race)")
+                format!("; one waiting worker (--workers {needed} lets two waiting workers race)")
             }
-            _ if has_yields => ", and one after a crash".to_owned(),
+            _ if has_yields => ", and one yield after a crash".to_owned(),
             _ => String::new(),
         };
         let scope = match &options.schedule {
             Some(schedule) => format!("only {schedule}"),
             None => format!(
-                "{}; {faults}{kinds}; without faults, orders with up to {}{takeovers}",
+                "{}; {faults}{kinds}; in runs without faults, up to {} (a yield lets the other \
+                 workers go first){takeovers}",
                 self.workloads(),
                 count(options.yields(), "yield")
             ),
@@ -352,7 +371,7 @@ impl Report {
         let rounds = match &options.schedule {
             Some(schedule) => count(options.rounds_in(schedule), "round"),
             None if findings.added_rounds > 0 => format!(
-                "1 round, and 2 in {}",
+                "1 round, and 2 rounds in {}",
                 count(findings.added_rounds, "schedule")
             ),
             None => count(options.rounds(), "round"),

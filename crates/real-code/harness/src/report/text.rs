@@ -169,7 +169,8 @@ impl Report {
         if first.violation.cause == Cause::Unknown {
             text += &field(
                 "Assumes:",
-                "The lock is a lease of the length of --lease. No key shows when it ends.",
+                "The lock expires after the time given by --lease. The test cannot see a key \
+                 that shows when it expires.",
             );
         }
         if let Some(repair) = first.repair(Some(defect)).filter(|_| !is_in_block) {

@@ -76,7 +76,8 @@ impl Report {
             (class.property == property && matters && !is_known).then_some(schedule)
         });
         let unconfirmed =
-            unconfirmed.map(|it| format!("violated once in {it}, but not when that ran again"));
+            unconfirmed.map(|it| format!("a violation was seen once in {it}, but not when that \
+                 schedule ran again"));
         unconfirmed
             .or_else(|| self.early_end())
             .or_else(|| self.missing_rival())
@@ -93,8 +94,8 @@ impl Report {
             !faults.any(|fault| fault.kind.strikes_server())
         })?;
         Some(format!(
-            "worker {} gives up in {schedule} without a fault of its own, so the workers do not compete \
-             (let it ask for the lock in a loop until it holds)",
+            "worker {} gives up in {schedule} without a fault of its own, so the workers do not \
+             compete (make the worker retry in a loop until it holds the lock)",
             worker_name(*worker)
         ))
     }
@@ -105,9 +106,11 @@ impl Report {
         let excused = examples.find(|example| example.violation.cause == Cause::Lease)?;
         (self.findings.traits.lifetime == Lifetime::Unconfirmed).then(|| {
             format!(
-                "only an expiry would excuse {}, but the waiter may have given up and gone on without the lock. \
-                 Let it hold only after a grant, and store the expiry in the lock or renew it. \
-                 With one exclusive permit, a command that also runs as worker C is enough",
+                "the violation in {} is excusable only if the lock expired, but the waiting \
+                 worker may instead have given up and continued without the lock. Print `hold` \
+                 only after the lock is acquired, and store the expiry in the lock or renew the \
+                 lock. For an exclusive lock, it is enough if the command can also run as \
+                 worker C",
                 excused.schedule
             )
         })
@@ -118,9 +121,9 @@ impl Report {
         let (why, schedule) = self.findings.undelayed_commit.as_ref()?;
         let advice = match why {
             UndelayedCommit::Asynchronous => {
-                "set `synchronous_commit` in a request of its own, or not at all"
+                "set `synchronous_commit` in a separate request, or do not set it"
             }
-            UndelayedCommit::Unlogged => "use no unlogged table",
+            UndelayedCommit::Unlogged => "do not use an unlogged table",
         };
         Some(format!(
             "PostgreSQL could not delay a commit, first in {schedule}, so a race within that statement would not be \
@@ -153,9 +156,11 @@ impl Report {
     pub(super) fn early_end(&self) -> Option<String> {
         self.findings.cut_short.first().map(|(why, it)| match why {
             EarlyEnd::BusyWait => format!(
-                "a worker loops without sleeping in {it}, so the rest of that kind of fault was skipped"
+                "a worker loops without sleeping in {it}, so the remaining schedules with that \
+                 kind of fault were skipped"
             ),
-            EarlyEnd::StepLimit => format!("{it} reached the limit of steps before its horizon"),
+            EarlyEnd::StepLimit => format!("{it} reached the limit of steps before the planned \
+                 end of the run"),
         })
     }
 
@@ -233,7 +238,7 @@ impl Report {
             }
             (_, _, Some(kinds)) => (
                 Status::Failed,
-                format!("expected with {kinds}, but not found so in {schedules}"),
+                format!("expected with {kinds}, but not found with these faults in {schedules}"),
             ),
             (Verdict::NotJudged(reason), ..) => (Status::Passed, format!("not judged: {reason}")),
             (Verdict::NotFound, ..) => (Status::Passed, format!("not found in {schedules}")),

@@ -500,7 +500,7 @@ fn describe(wait: &BusyWait) -> String {
     });
     let command = shortened(&Vec::from_iter(words.filter(|it| *it != FORK_SERVER)).join(" "));
     let activity = if wait.calls.is_empty() {
-        "runs without a wait or a reading of the clock".to_owned()
+        "runs without waiting or reading the clock".to_owned()
     } else {
         format!("keeps calling `{}`", wait.calls.join("` and `"))
     };

@@ -502,7 +502,8 @@ impl Node {
     fn refuse_real_time(&self, wait: Option<&'static str>) -> Result<()> {
         let advice = match (&self.process, wait) {
             (Some(Process::Preloaded(_)), Some(_)) => "Set `trace = true`",
-            _ => "The virtual clock cannot replace that; turn off the feature that uses it",
+            _ => "The virtual clock cannot simulate that call; turn off the server's feature \
+                 that uses it",
         };
         match wait.or(self.clock.real_timer()?) {
             Some(name) => Err(self.error(&format!(

@@ -12,12 +12,12 @@ fn test(options: &str, defect: &str) -> Report {
 test_each! {
     #[ignore = "needs Redis and Python"]
     a_search_names_the_defect:
-    keeps_flag("short --kinds lose-reply", "assumed-grant", "no request of it has reached"),
+    keeps_flag("short --kinds lose-reply", "assumed-grant", "none of its requests has reached"),
     keeps_mutex("short --kinds lose-reply", "stalled-waiter", "a release is in progress"),
     loads_script_once("short --kinds restart", "failed-release", "NOSCRIPT"),
     loads_script_lazily("short --kinds restart", "failed-release", "NOSCRIPT"),
     stops_renewing("long --kinds error-reply", "missed-renewal", "after the fault has ended"),
-    saves_request("short --kinds delay-reply", "assumed-grant", "no request of it has reached"),
+    saves_request("short --kinds delay-reply", "assumed-grant", "none of its requests has reached"),
     opens_breaker("short --kinds delay-reply", "stalled-waiter", "breaker is open"),
     sheds_release("short --kinds pause-reply", "release-error", "congested"),
     adds_lease("long --faults 0", "no-expiry", "grows with each renewal"),
@@ -72,7 +72,7 @@ fn a_worker_for_one_round_gets_none_after_a_fault() {
     assert_eq!(verdict(&report, "use-after-fault"), "not asked");
     let scope = report.scope();
     assert!(
-        scope.contains("with workers that do not hold twice."),
+        scope.contains("with workers that do not take the lock twice."),
         "{scope}"
     );
 }
@@ -88,7 +88,7 @@ fn a_pass_names_the_schedules_without_a_round_after_their_fault() {
         let options = format!("--workers 2 --yields 0 --kinds error-reply --workload {bounds}");
         let scope = test(&options, "").scope();
         let mut sentences = scope.split(". ");
-        let sentence = sentences.find(|text| text.starts_with("No round followed the fault"));
+        let sentence = sentences.find(|text| text.starts_with("Taking the lock again after the fault"));
         let named = sentence.and_then(|text| text.split(" with ").nth(1));
         assert_eq!(named, reason, "{scope}");
     }

@@ -56,9 +56,9 @@ fn each_kind_of_bug_fails_its_check() {
             "--kinds crash --accept stalled-copy",
             "A:3:crash",
             "0",
-            "Let it expire",
+            "Set the expiry",
         ),
-        ("unlocked", "--faults 0", "none", "2", "Let one claim it"),
+        ("unlocked", "--faults 0", "none", "2", "claim the work"),
         (
             "advisory",
             "--kinds reset",

@@ -25,7 +25,7 @@ fn a_rounded_lease_fails_and_the_report_names_the_rounding() {
         let options = format!("--accept lease {options}");
         for text in explanations(&test(&options, &format!("rounded_lease {arguments}"))) {
             assert!(
-                text.contains("a time is rounded") && text.contains("Do not round"),
+                text.contains("a timestamp is rounded") && text.contains("Do not round"),
                 "{arguments}: {text}"
             );
         }
@@ -49,7 +49,7 @@ fn a_lease_that_is_always_too_short_is_not_called_rounded() {
 #[test]
 #[ignore = "needs Redis and Python"]
 fn a_stuck_semaphore_has_a_cause_and_a_fix() {
-    const KEPT: &str = "A takes the lock or a permit with request #1, and never gives it back";
+    const KEPT: &str = "A takes the lock or a permit with request #1, and never releases it";
     for (design, fault, cause, is_extended) in [
         ("list", "A:1:lose-reply", KEPT, true),
         ("list", "A:4:lose-request", KEPT, true),
@@ -68,7 +68,7 @@ fn a_stuck_semaphore_has_a_cause_and_a_fix() {
             "{text}"
         );
         assert!(
-            text.contains("an expiry of its own") || text.contains("expire after one lease"),
+            text.contains("its own expiry") || text.contains("expire after one lease"),
             "{text}"
         );
         let blames_waiter = text.contains("Do not let a rejected attempt extend");
@@ -86,7 +86,7 @@ fn a_hold_that_outlasts_its_lease_between_two_polls_fails() {
         let report = test(OPTIONS, &format!("rounded_lease {lock} 0.995"));
         assert!(report.text().contains("starts late"), "{}", report.text());
         for text in explanations(&report) {
-            assert!(text.contains("a time is rounded"), "{lock}: {text}");
+            assert!(text.contains("a timestamp is rounded"), "{lock}: {text}");
         }
     }
     for lock in ["up", "exact"] {
@@ -103,7 +103,7 @@ fn a_rounded_lease_is_not_blamed_on_a_second_round_or_on_a_crash() {
         let report = test(&options, "rounded_lease nearest 0.9");
         assert_first_line(&report, "Failed: short-lease.");
         let text = &explanations(&report)[0];
-        assert!(text.contains("a time is rounded"), "{text}");
+        assert!(text.contains("a timestamp is rounded"), "{text}");
     }
 }
 
@@ -125,12 +125,12 @@ fn a_permit_that_is_not_returned_without_a_fault_is_named_in_the_cause_and_the_f
     for (design, cause, fix) in [
         (
             "counter keeps",
-            "A never returns",
-            "Return the lock or the permit",
+            "A never releases",
+            "Release the lock or the permit",
         ),
         (
             "list wrong-key",
-            "does not return",
+            "still cannot get it",
             "the key or row that it was taken from",
         ),
     ] {

@@ -130,7 +130,7 @@ fn a_worker_need_not_write_work_or_linger() {
     for habits in ["no-write", "no-sleep", "no-write no-sleep"] {
         let report = with_habits("--schedule short,short", habits).unwrap();
         assert_eq!(failures(&report), "", "{habits}");
-        assert!(report.text().contains("leaks were not tested"));
+        assert!(report.text().contains("leaked locks were not tested"));
     }
 }
 

@@ -184,7 +184,7 @@ fn a_slow_recovery_is_measured_and_gets_its_time() {
     assert_first_line(&report, "Failed: done.", "");
     let diagnosis = &report.diagnoses()[0];
     assert!(
-        diagnosis.cause.contains("holds only 110 s after"),
+        diagnosis.cause.contains("but only 110 s after"),
         "{diagnosis:?}"
     );
     assert!(

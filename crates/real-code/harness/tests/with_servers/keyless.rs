@@ -127,7 +127,7 @@ fn a_release_that_no_rival_awaits_is_not_judged() {
     assert_verdict(&report, Status::Passed, "Passed");
     let text = report.text();
     assert_eq!(verdict(&report, "use-after-fault"), "not asked", "{text}");
-    assert!(text.contains("no key shows a release"), "{text}");
+    assert!(text.contains("cannot see a release"), "{text}");
 }
 
 #[test]
@@ -137,6 +137,6 @@ fn a_slow_poller_does_not_listen_on_a_closed_connection() {
         let report = row_release("--schedule short,short", arguments);
         assert_verdict(&report, Status::Passed, "Passed");
         let warnings = json(&report)["warnings"].to_string();
-        assert!(warnings.contains("slow polling"), "{}", report.text());
+        assert!(warnings.contains("polls slowly"), "{}", report.text());
     }
 }

@@ -4,7 +4,7 @@ use fencepost_harness::{Report, Status};
 
 use crate::common::{findings, json, library_directory, run_application, test_each, worker};
 
-const ASSUMPTION: &str = "This assumes that the program keeps no state elsewhere";
+const ASSUMPTION: &str = "This assumes that the program does not keep state anywhere else";
 /// `READS` in `hidden_state.py`.
 const READS: u64 = 10;
 const SHORT_PERIOD: &str = "lease = '1s'\nevery = '10s'";

@@ -35,7 +35,9 @@ pub(super) fn name_locks(calls: &mut [Call], history: &mut History) -> Result<()
             .assumptions
             .push("the `:value` of an invocation names its lock".to_owned());
     } else if are_names && let Some(line) = second_holder(calls) {
-        let question = "two processes hold at once, and each has a `:value` of its own; pass `--map lock=value` if that names the lock, or else `--map client=value`";
+        let question = "two processes hold the lock at the same time, and each has a different \
+             `:value`; pass `--map lock=value` if `:value` names the lock, or else `--map \
+             client=value`";
         return Err((line, question.to_owned()));
     }
     Ok(())
@@ -87,7 +89,8 @@ pub(super) fn find_refusals(calls: &mut [Call], dialect: &Dialect, history: &mut
         ));
     }
     history.warnings.extend(unexplained.map(|line| format!(
-        "an `:ok` with an unknown `:value` counts as a success, as in line {line}; name those that are not, as in `--map refused=timeout` or `--map refused=nil`"
+        "an `:ok` with an unknown `:value` counts as a success, as in line {line}; name the \
+         values that mean failure, as in `--map refused=timeout` or `--map refused=nil`"
     )));
 }
 

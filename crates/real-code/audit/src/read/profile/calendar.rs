@@ -76,7 +76,8 @@ impl Stamp {
         };
         match (offset(start, start.local), offset(self, local)) {
             (Some(first), Some(last)) => Ok(local.saturating_add(first.nanos() - last.nanos())),
-            (None, Some(_)) => Err("`end` has a zone, but `start` has none; give that of the log, as in `--time-zone UTC`".to_owned()),
+            (None, Some(_)) => Err("`end` has a zone, but `start` does not; give the log's time \
+                 zone, as in `--time-zone UTC`".to_owned()),
             (_, None) => Ok(local),
         }
     }
@@ -184,7 +185,8 @@ pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log]) {
     match stamps().map(|it| it.1.missing).max() {
         Some(Missing::Year) => history.assumptions.push("the times have no year, so the logs end within six months of each other".to_owned()),
         Some(Missing::Date) => history.warnings.push(
-            "the times have no date; the verdicts need logs that end within 12 hours of each other, and have no gap of 22 hours".to_owned(),
+            "the times have no date, so the results are valid only if the logs end within 12 \
+             hours of each other, and do not have a gap of 22 hours".to_owned(),
         ),
         _ => {}
     }
@@ -212,9 +214,11 @@ fn warn_of_unequal_offsets<'a>(
     let mut usual = None;
     let others = marks.filter(|mark| *usual.get_or_insert(offsets[mark.log]) != offsets[mark.log]);
     history.warn(
-        "events that their collector shows in another zone than the first log",
+        "events whose time zone, according to their log collector, differs from the zone of the \
+         first log",
         &Vec::from_iter(others.map(|mark| mark.record)),
-        "They may be misplaced; pass `--time-zone=FILE=ZONE` for each file",
+        "The audit may have used the wrong time for them; pass `--time-zone=FILE=ZONE` for each \
+         file",
     );
 }
 

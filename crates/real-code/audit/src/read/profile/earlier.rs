@@ -82,8 +82,8 @@ pub(super) fn report(history: &mut History, marks: &[Mark], logs: &[Log]) {
     history.warn(
         "events with an earlier time after their message, or in another field",
         &late,
-        "They may be misplaced; name the event's time with `--map start=NAME`, or with a group \
-         `start` in the profile",
+        "The audit may have used the wrong time for them; name the event's time with `--map \
+         start=NAME`, or with a group `start` in the profile",
     );
 }
 

@@ -94,12 +94,12 @@ fn warn(history: &mut History, events: &[usize]) {
     history.warn(
         "acquisitions with an unknown outcome",
         &acquisitions,
-        "Such a grant counts only from its first renewal",
+        "The client counts as the holder only from its first renewal",
     );
     history.warn(
         "releases with an unknown outcome",
         &releases,
-        "Each counts as the end of its grant",
+        "The audit assumes that each of these releases freed the lock",
     );
 }
 

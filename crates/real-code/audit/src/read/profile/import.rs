@@ -579,8 +579,8 @@ impl Import {
         history.warn(
             "events whose own time cannot be read, or has a zone that their collector contradicts",
             &Vec::from_iter(doubtful.map(|mark| mark.record)),
-            "They may be misplaced; log times such as `2026-03-04 10:00:00.250+01:00`, or name \
-             their field with `--map start=NAME`",
+            "The audit may have used the wrong time for them; log times such as `2026-03-04 \
+             10:00:00.250+01:00`, or name their field with `--map start=NAME`",
         );
         earlier::report(history, &self.marks, &self.logs);
         calendar::complete(history, &self.marks, &self.logs);
@@ -623,7 +623,7 @@ fn fields<'a>(
             && found.rule.meaning != Meaning::Skip
         {
             return Err(format!(
-                "the line lacks the field of `--map {}={name}`",
+                "the line does not have the field that `--map {}={name}` names",
                 NAMES[field]
             ));
         }

@@ -63,7 +63,8 @@ pub(super) fn check(history: &mut History, marks: &[Mark], logs: &[Log]) -> Resu
         {
             let place = history.place(local.first);
             let message = format!(
-                "this time has no zone, but that of {} has one; give it, as in `--time-zone=UTC` or `--time-zone={}=+01:00`",
+                "this time has no zone, but the time at {} has a zone; give the missing zone, as \
+                 in `--time-zone=UTC` or `--time-zone={}=+01:00`",
                 history.place(zoned.first),
                 place.file.as_deref().unwrap_or_default()
             );

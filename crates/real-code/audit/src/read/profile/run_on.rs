@@ -50,8 +50,9 @@ pub(super) fn check_names(history: &History, marks: &[Mark]) -> Result<(), Error
                 && let Some(record) = names.get(shorter).and_then(|other| own.or(*other))
             {
                 let message = format!(
-                    "only this line tells the locks `{shorter:.80}` and `{longer:.80}` apart, so it may run into the next. \
-                     Restore the line break, or add the earlier lines of its lock"
+                    "only this line distinguishes the locks `{shorter:.80}` and `{longer:.80}`, \
+                     so it may run into the next line. Restore the line break, or add the \
+                     earlier lines of its lock"
                 );
                 return Err(Error::at(history.place(record), message));
             }

@@ -127,7 +127,7 @@ pub(crate) trait Service {
 
     /// Runs the query of an application's check.
     fn answer(&mut self, _query: &str) -> Result<Answer> {
-        Err(Error::new("this server takes no query"))
+        Err(Error::new("this server does not support `query`"))
     }
 
     /// Deletes one of its [keys](Service::keys), as an operator would. Of a queue, that is the first entry.

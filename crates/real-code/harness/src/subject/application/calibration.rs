@@ -133,7 +133,8 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Appli
     };
     let (copies, longest) = (test.options.most_workers(), test.longest_timing(None));
     let advice = format!(
-        "It passed after {} of copy A. Each copy must be able to do the work alone, and a check must keep passing once it is done.",
+        "The check passed after copy A had run for {}. Each copy must be able to do the work \
+         alone, and a check must keep passing once the work is done.",
         shown_duration(work)
     );
     let all = Schedule::of_copies(copies);
@@ -185,7 +186,8 @@ pub(super) fn calibrate(test: &ApplicationTest, lane: &mut Lane) -> Result<Appli
 fn require_request(lane: &Lane, copy: usize, record: &Record) -> Result<()> {
     if record.exchanges.is_empty() {
         Err(lane.workers[copy].error(&format!(
-            "sent no request to the servers in `[servers]`, so no fault can strike it.{}",
+            "sent no request to the servers in `[servers]`, so the test cannot inject any \
+             fault.{}",
             refusals(record)
         )))
     } else {
@@ -226,7 +228,8 @@ fn time_work(test: &ApplicationTest, lane: &mut Lane) -> Result<(Millis, LoneRun
     let mut work = application.every.min(limit);
     loop {
         let run = LoneRun::of(test, lane, 0, timing_of_work(test, work))?;
-        let advice = "Correct the check, `setup` or the program. If the work takes longer, set `recovery` to more than that.";
+        let advice = "Correct the check, `setup` or the program. If the work needs more time, \
+             set `recovery` to a longer time than the work takes.";
         match run.require_pass(lane, advice) {
             Err(_) if work < limit => work = limit.min(2 * work),
             result => return result.map(|()| (work, run)),

@@ -49,7 +49,7 @@ pub(super) fn overlap(record: &Record) -> Option<String> {
 /// The faults and changes of order, in sentences.
 pub(super) fn faults(record: &Record) -> String {
     if record.faults().next().is_none() {
-        return overlap(record).unwrap_or_else(|| "It needs no fault.".to_owned());
+        return overlap(record).unwrap_or_else(|| "This happens without any fault.".to_owned());
     }
     let faults = record.beginnings.iter().filter_map(Beginning::sentence);
     let faults = Vec::from_iter(faults).join(" ");
@@ -60,7 +60,7 @@ pub(super) fn faults(record: &Record) -> String {
         && last.fault.kind.is_order()
     {
         let (copy, request) = (worker_name(last.fault.worker), last.fault.request);
-        return format!("{faults} Later, a rival overtakes {copy}'s write (#{request}).");
+        return format!("{faults} Later, another copy overtakes {copy}'s write (#{request}).");
     }
     faults
 }

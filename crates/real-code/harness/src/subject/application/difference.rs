@@ -122,7 +122,7 @@ impl<'a> Runs<'a> {
             (!std::ptr::eq(first, write) && !is_routine).then_some((write, first, count))
         })?;
         let usual = match count {
-            0 => "does not have it".to_owned(),
+            0 => "does not have this write".to_owned(),
             1 => "has it once".to_owned(),
             count => format!("has it {count} times"),
         };
@@ -149,7 +149,7 @@ impl<'a> Runs<'a> {
             write,
             remark: "extra: a passing run does not have this write".to_owned(),
             sentence: format!(
-                "A passing run does not have {}, {write}.",
+                "{}, {write}, is an extra write that a passing run does not have.",
                 place(write.point)
             ),
         })
@@ -165,7 +165,7 @@ impl<'a> Runs<'a> {
             difference: Difference::Missing,
             write,
             remark: format!("missing: a passing run writes {write}"),
-            sentence: format!("The write {write} of a passing run is missing."),
+            sentence: format!("A passing run has the write {write}, which is missing here."),
         })
     }
 

@@ -160,7 +160,7 @@ impl<'a> NewError<'a> {
                 let (place, request) = (place(request.point), quoted(&request.request));
                 (
                     format!("{place}, {request}, gets the error `{text}`"),
-                    "a lone copy never gets this reply".to_owned(),
+                    "a copy that runs alone never gets this reply".to_owned(),
                 )
             }
             ErrorSource::Exit(ending) => (
@@ -169,7 +169,7 @@ impl<'a> NewError<'a> {
                     () if is_known => format!("The first such exit is {copy}'s, at {time}"),
                     () => format!("At {time}, {copy} {ending}: `{text}`"),
                 },
-                "a lone copy never ends like this".to_owned(),
+                "a copy that runs alone never ends like this".to_owned(),
             ),
             ErrorSource::Output => (
                 format!("At {time}, {copy} prints `{text}`"),

@@ -180,7 +180,8 @@ pub(super) fn left_behind<'a>(
         let has_expired = record.expiries.iter().any(|it| it.at > write.point.at && write.names(it.node, &it.key));
         let (request, reply) = (&alike[0].request, &alike[0].reply);
         let sentence = format!(
-            "No copy changes {} after {}, {write}. From {} on, {} gets {} {}, which a lone copy never gets.",
+            "No copy changes {} after {}, {write}. From {} on, {} gets {} {}. A copy that runs \
+             alone never gets that reply.",
             quoted(key), place(write.point), place(alike[0].point), quoted(request), quoted(reply), counted(alike.len(), "time"),
         );
         let remark = format!("left: no copy changes {} again", quoted(key));

@@ -20,7 +20,8 @@ pub(super) fn search_again(
     findings: &mut Findings,
 ) -> Result<()> {
     if findings.loose_matches.is_empty() || test.options.schedule.is_some() {
-        findings.warn_of_loose_matches("They have no number, and the timeline leaves them out");
+        findings.warn_of_loose_matches("These requests are not numbered, and the timeline leaves \
+             them out");
         return Ok(());
     }
     let (mut subject, mut second) = (test.clone(), Findings::default());
@@ -55,7 +56,7 @@ pub(super) fn search_again(
     }
     let schedules = counted(second.schedules.iter().sum::<usize>(), "schedule");
     findings.warn_of_loose_matches(&format!(
-        "A second search of {schedules} therefore gave them faults"
+        "A second search of {schedules} therefore injected faults at these requests"
     ));
     findings.unconfirmed.extend(second.unconfirmed);
     findings.cut_short.extend(second.cut_short);

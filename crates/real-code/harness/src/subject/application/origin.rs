@@ -73,8 +73,10 @@ pub(super) fn shared_claim(
     (!has_fault && patterns(first) == patterns(second)).then(|| Fact {
             position: second.point.at.step + 1,
             targets: Targets::default(),
-            remark: format!("both: this request and {earlier} let two copies work at once"),
-            sentence: format!("Both copies go on after the same request, {earlier} and {later}, and then work at once."),
+            remark: format!("both: this request and {earlier} let two copies work at the same \
+                 time"),
+            sentence: format!("Both copies continue after the same request, {earlier} and \
+                 {later}, and then work at the same time."),
         })
 }
 
@@ -96,9 +98,9 @@ pub(super) fn unusual(record: &Record, all: &[Write], usual: &BTreeSet<WriteKind
     Some(Fact {
         position: point.at.step + 1,
         targets,
-        remark: "unusual: a copy that runs alone sends no such write".to_owned(),
+        remark: "unusual: a copy that runs alone does not send such a write".to_owned(),
         sentence: format!(
-            "{} is the first write that a lone copy never sends: {}.",
+            "{} is the first write that a copy never sends when it runs alone: {}.",
             place(point),
             quoted.join(", ")
         ),

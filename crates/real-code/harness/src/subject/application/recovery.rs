@@ -67,7 +67,7 @@ fn obstacle(property: Property, schedule: &Schedule) -> Option<&'static str> {
         Property::CopyExit
             if schedule.has(|it| !it.is_order()) || started_copies(schedule) == 1 =>
         {
-            Some("that needs a run of several copies without faults")
+            Some("the check needs a run of several copies without faults")
         }
         _ => None,
     }
@@ -292,7 +292,7 @@ impl ApplicationTest {
         if let Some(exit) = self.usual.failure(&record, copy, start) {
             let error = exit.error.as_ref().map(|it| format!(": {it}"));
             let message = format!(
-                "after {} alone and without faults, {name} has again {}{}",
+                "after running for {} alone and without faults, {name} has again {}{}",
                 alone_until(exit.at.time),
                 ending(exit.status),
                 error.unwrap_or_default(),
@@ -313,11 +313,12 @@ impl ApplicationTest {
         Ok(requests.min_by_key(|it| it.interval).map(|request| {
             let text = &request.text;
             let habit = match request.interval {
-                Some(interval) => format!("sends one at least every {}", shown_duration(interval)),
-                None => "keeps one open".to_owned(),
+                Some(interval) => format!("sends such a request at least every {}", shown_duration(interval)),
+                None => "keeps such a request open".to_owned(),
             };
             let message = format!(
-                "in {} alone and without faults, {name} has no successful request like `{}`, although a healthy copy {habit}",
+                "while it runs for {} alone and without faults, {name} has no successful request \
+                 like `{}`, although a healthy copy {habit}",
                 alone_until(record.now),
                 shortened_request(text, LONGEST_REQUEST)
             );

@@ -122,8 +122,9 @@ fn compare(
         vec![Run::start(driver(None), lane, &schedule, Some(0))?.freeze(&has_arrived)?];
     if !has_arrived(&frozen[0].record) {
         return Err(Error::new(format!(
-            "copy A does not repeat itself: alone, it has sent a request #{number} once, but not again\n  \
-             Keep its state in the servers or in $TMPDIR, since the project's files are not reset.\n  {}",
+            "copy A does not repeat itself: it sent request #{number} when it first ran alone, \
+             but not when it ran again\n  Keep the program's state in the servers or in \
+             $TMPDIR, because the project's files are not reset between runs.\n  {}",
             conduct(lane, 0, &frozen[0].record)
         )));
     }

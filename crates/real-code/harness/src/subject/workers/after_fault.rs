@@ -270,7 +270,7 @@ fn after_fault(mut violation: Violation) -> Violation {
     Violation {
         cause: Cause::Library,
         message: format!(
-            "in a round after the fault has ended, {}",
+            "when the lock is used again after the fault has ended, {}",
             violation.message
         ),
         ..violation

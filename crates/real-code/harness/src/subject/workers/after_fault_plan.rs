@@ -112,12 +112,12 @@ impl Workers {
         }
         let reason = match obstacle(outcome, &self.options) {
             Some(obstacle) if !schedule.adds_round() => obstacle,
-            _ if !self.after_fault.can_hold_twice => "workers that do not hold twice",
+            _ if !self.after_fault.can_hold_twice => "workers that do not take the lock twice",
             _ if record.has_lost_unlogged_state => "lost data",
             _ if record.workers.iter().any(|conduct| conduct.has_given_up) => {
                 "a worker that gives up"
             }
-            _ => "a fault that outlasts a worker's rest",
+            _ => "a fault that lasts longer than a worker waits between its rounds",
         };
         findings.missing_rounds.insert(once, reason);
     }

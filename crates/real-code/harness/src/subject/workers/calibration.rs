@@ -90,7 +90,8 @@ pub(super) fn calibrate(workers: &mut Workers, pool: &mut Pool<'_>) -> Result<(T
     let lock_key = best.map(|it| it.1.clone());
     if lock_key.is_none() && options.tries(Kind::DeleteKey) {
         return Err(Error::new(
-            "no key shows who has the lock, so delete-key has nothing to delete; name one with --lock-key",
+            "the test did not find a key that shows who holds the lock, so delete-key has \
+             nothing to delete; name the key with --lock-key",
         ));
     }
     let lingers = solos.iter().all(|solo| solo.lingers);
@@ -125,7 +126,8 @@ pub(super) fn calibrate(workers: &mut Workers, pool: &mut Pool<'_>) -> Result<(T
     let has_threads = solos[0].accepts_threads && options.permits() == 1;
     if !has_threads && options.schedule.as_ref().is_some_and(|it| it.has_threads) {
         return Err(Error::new(
-            "/threads needs one permit, and a worker that serves threads or tasks with its support file",
+            "/threads needs a lock with one permit, and a worker that uses its support file to \
+             run threads or tasks",
         ));
     }
     let traits = Traits {
@@ -203,7 +205,8 @@ fn candidates(options: &Options, solos: &[SoloRun]) -> Result<Vec<Vec<u8>>> {
     let (key, keys) = (name.as_bytes().to_vec(), &solos[0].hold.keys);
     if !is_exclusive {
         Err(Error::new(
-            "a key has one owner, so a shared lock or a semaphore has none; leave out --lock-key",
+            "--lock-key names a key with one owner, so it cannot be used with a shared lock or a \
+             semaphore; leave out --lock-key",
         ))
     } else if keys.contains(&key) {
         Ok(vec![key])
@@ -218,7 +221,8 @@ fn candidates(options: &Options, solos: &[SoloRun]) -> Result<Vec<Vec<u8>>> {
             names.join(", ")
         };
         Err(Error::new(format!(
-            "--lock-key `{}` does not exist when worker A holds; the servers have {names}",
+            "--lock-key `{}` does not exist while worker A holds the lock; the servers have \
+             {names}",
             word(&key)
         )))
     }

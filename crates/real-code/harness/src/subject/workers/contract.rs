@@ -47,7 +47,7 @@ pub(super) fn breach(
         .rfind(|it| it.server.is_some())
         .is_some_and(|it| it.action == Action::Request)
     {
-        "Its last request got no answer, so check that the server works".to_owned()
+        "Its last request got no response, so check that the server works".to_owned()
     } else if conduct.exit.is_none() {
         format!("If its output is buffered, {FLUSH}")
     } else {

@@ -51,7 +51,8 @@ pub(super) fn check_reset(workers: &Workers, lane: &mut Lane, first: &Record) ->
         None => "did not get it".to_owned(),
     };
     Err(lane.nodes[PRIMARY].error(&format!(
-        "`reset` leaves the lock held. A worker was killed while it held the lock, and after `reset` a lone worker \
-         {outcome}. Make `reset` delete all data, or leave it out to get a new server for each schedule"
+        "`reset` leaves the lock held. A worker was killed while it held the lock, and after \
+         `reset` a worker that ran alone {outcome}. Make `reset` delete all data, or leave it \
+         out to get a new server for each schedule"
     )))
 }

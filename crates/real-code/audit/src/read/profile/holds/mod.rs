@@ -154,17 +154,20 @@ pub(super) fn follow(
     }
     if let Some((file, line)) = untimed.first() {
         history.warnings.push(format!(
-            "holds without a logged end that are followed by a line without a usable time: {}, \
-             first at {file}:{line}. They may have lasted longer; export the log with timestamps",
+            "holders that do not log giving up the lock, and then log a line without a usable \
+             time: {}, first at {file}:{line}. They may have held the lock for longer; export \
+             the log with timestamps",
             untimed.len()
         ));
     }
     let advice = match kind {
-        Some(Kind::Election) => "Each counts as a hold, or a `drop` as a possible one",
-        _ => "They count as no hold; check that no lines are missing",
+        Some(Kind::Election) => "The audit assumes that the process held the lock before each \
+             such line, or possibly held it if the line is a `drop`",
+        _ => "The audit does not count these processes as holders; check that no lines are \
+             missing",
     };
     history.warn(
-        "lines that end a hold whose start is not logged",
+        "lines that give up a lock whose acquisition is not logged",
         &contradictions,
         advice,
     );
@@ -446,7 +449,8 @@ impl<'a> Holder<'a> {
             return;
         }
         self.history
-            .assume("a hold without a logged end is over after the last line of its process");
+            .assume("a holder that does not log giving up the lock stops holding it after the \
+                 last line of its process");
         let (from, until) = (self.time(last), next.map_or(Nanos::MAX, |it| self.time(it)));
         let lines = self.lines_in(from.saturating_add(1), until);
         let pid = self.marks[last].pid;

@@ -128,11 +128,11 @@ fn a_write_is_not_blamed_if_a_passing_run_differs_in_the_same_way() {
     assert_eq!(compare_with(random, "A ADD n s").sentences, "");
     assert_eq!(
         compare_with(random, "A ADD n s, B ADD n t").sentences,
-        " A passing run does not have B's #2, `ADD n t`."
+        " B's #2, `ADD n t`, is an extra write that a passing run does not have."
     );
     assert_eq!(
         compare("A SET n 1, A RETRY n, B RETRY n").sentences,
-        " The write `SET n 2` of a passing run is missing."
+        " A passing run has the write `SET n 2`, which is missing here."
     );
 }
 
@@ -178,7 +178,7 @@ fn a_repair_of_a_lock_needs_a_lock() {
         (
             "A SET lock a NX, A pauses, B GET lock → a, B GET lock → a, A DEL lock",
             None,
-            " The write",
+            " A passing run has the write",
         ),
     ] {
         let comparison = compare(failing);
@@ -202,13 +202,13 @@ fn the_first_differing_write_that_the_check_sees_is_marked() {
         (
             "A SET n 1, B PUSH queue 1, A SET n 2, B SET n 3",
             Some(Premise::Race),
-            " B's #2 is the first write that a lone copy never sends: `PUSH queue 1`. \
-                 A passing run does not have B's #4, `SET n 3`.",
+            " B's #2 is the first write that a copy never sends when it runs alone: `PUSH queue 1`. \
+                 B's #4, `SET n 3`, is an extra write that a passing run does not have.",
         ),
         (
             "A SET n 1, A BEGIN, A SET n 2",
             None,
-            " The write `SET n 2` of a passing run is missing.",
+            " A passing run has the write `SET n 2`, which is missing here.",
         ),
         (
             "B GET n, A SET n 1, B SET n 5",
@@ -223,14 +223,14 @@ fn the_first_differing_write_that_the_check_sees_is_marked() {
         (
             "A PUSH taken 1, B PUSH taken 2, B GET n, A SET n 1, B SET n 5",
             Some(Premise::LostUpdate),
-            " Both copies go on after the same request, A's #1 and B's #2, and then work at once. \
+            " Both copies continue after the same request, A's #1 and B's #2, and then work at the same time. \
                  B's #5 is `SET n 5`, where a passing run has `SET n 2`. A's #4 comes between B's #3 and #5, which read and write the same data.",
         ),
         (
             "A PUSH todo job:1234, A SET n job:1234, A DEL todo job:1234, B PUSH todo job:1234, A SET n job:1234",
             None,
             " B's #4, `PUSH todo job:1234`, starts the work on `job:1234` again, as A's #1 did. \
-                 A's #5, `SET n job:1234`, repeats A's #2. A passing run does not have it.",
+                 A's #5, `SET n job:1234`, repeats A's #2. A passing run does not have this write.",
         ),
         (
             "A SET n 1, B GET n, B SET n 5",

@@ -19,26 +19,28 @@ impl Judge<'_> {
         };
         Some(match property {
             Property::Audited(Audited::BeliefOverlap) => return None,
-            _ if self.has_two_holding_threads() => "two threads of a worker hold at once",
+            _ if self.has_two_holding_threads() => "two threads of one worker use the lock at \
+                 the same time",
             UnfinishedWork if self.traits.ignores_work => "a worker ignores the length of its work",
             UnexpectedError | UnfinishedWork | SlowHandover | WaitingCost | GrowingLease
             | RenewalMargin
                 if !self.is_fault_free() =>
             {
-                "that needs a run without faults"
+                "the check needs a run without faults"
             }
             SlowHandover | GrowingLease | RenewalMargin if !self.record.applied.is_empty() => {
-                "that needs a run in the usual order"
+                "the check needs a run in which requests are not reordered"
             }
             SlowHandover if !self.record.holds.iter().any(|hold| self.is_awaited(hold)) => {
-                "no rival has waited for a release"
+                "no other worker was waiting when the lock was released"
             }
             RenewalMargin if observations.without_rival.contains(&property) => {
-                "no key shows the expiry, and no rival has asked for the lock at a renewal"
+                "the test cannot see when the lock expires, and no other worker tried to acquire \
+                 it during a renewal"
             }
-            WorkerExit | IdleLock if self.is_fault_free() => "that needs a run with a fault",
+            WorkerExit | IdleLock if self.is_fault_free() => "the check needs a run with a fault",
             IdleLock if self.may_leave_lock_idle() => {
-                "a wrong clock or a loss of data excuses a wait"
+                "a wrong clock or a loss of data can explain a long wait"
             }
             StuckLock if self.awaits_keepalive() => "TCP keepalives are not simulated",
             _ => return None,

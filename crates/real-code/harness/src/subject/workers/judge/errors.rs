@@ -93,7 +93,7 @@ impl Judge<'_> {
                 let text = text.trim_matches('"');
                 if !violation.message.contains(text.trim_end_matches('…')) {
                     violation.message +=
-                        &format!("; {} has got the error `{text}`", worker_name(worker));
+                        &format!("; {} got the error `{text}`", worker_name(worker));
                 }
             }
         }
@@ -209,9 +209,9 @@ impl Judge<'_> {
             .any(|it| it != worker && self.may_have_lock(it, at));
         let circumstance = match failed_nodes.len() {
             _ if has_lost_lease || is_taken => return None,
-            0 if last_hold.is_some() => "no fault has touched it",
+            0 if last_hold.is_some() => "no fault has affected it",
             failed @ 1.. if 2 * failed < self.settings.nodes.into() => {
-                "a majority of the servers answers"
+                "a majority of the servers responds"
             }
             _ => return None,
         };

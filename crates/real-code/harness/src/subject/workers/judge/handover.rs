@@ -120,7 +120,8 @@ impl Judge<'_> {
             };
             let (holder, waiter) = (worker_name(hold.worker), worker_name(next.worker));
             let message = format!(
-                "{waiter} holds {} after {holder}'s drop, no sooner than if {holder} had fallen silent",
+                "{waiter} gets the lock {} after {holder} has finished with it, which is no \
+                 sooner than if {holder} had never released it",
                 show_duration(nanos(delay))
             );
             let defects = if self.keeps_minimum(index, control)? {
@@ -240,7 +241,7 @@ impl Judge<'_> {
             && is_taken_over(&control(self.schedule, Some(Silence::AtHold(0)))?);
         let name = worker_name(hold.worker);
         Ok(renews
-            .then(|| format!("{name} keeps the lock by requests that the server file ignores")))
+            .then(|| format!("{name} renews the lock with requests that the server file ignores")))
     }
 
     /// A waiter's exchanges so far, without the requests on connections that are closed by then.

@@ -65,7 +65,7 @@ impl Judge<'_> {
                 "it lost the lock",
             )
         } else {
-            (self.replacement(hold)?, "a rival began to hold")
+            (self.replacement(hold)?, "another worker began to use the lock")
         };
         let (name, leases) = (worker_name(hold.worker), self.long_since(lost)?);
         let message =
@@ -235,7 +235,7 @@ impl Judge<'_> {
             / self.settings.lease;
         (leases >= self.settings.futile_leases()).then(|| {
             format!(
-                "{} gives up after {leases} leases in which nobody holds",
+                "{} gives up after {leases} leases in which nobody uses the lock",
                 worker_name(worker)
             )
         })

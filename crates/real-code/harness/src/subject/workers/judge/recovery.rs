@@ -126,7 +126,7 @@ impl Judge<'_> {
 
     fn needless_wait(&self, idle: &Idle) -> Violation {
         let message = format!(
-            "{} waits for {} after the fault, although no rival has the lock",
+            "{} waits for {} after the fault, although no other worker has the lock",
             worker_name(idle.worker),
             show_duration(nanos(idle.until.time - idle.from))
         );

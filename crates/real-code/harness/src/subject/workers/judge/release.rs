@@ -180,7 +180,7 @@ impl Judge<'_> {
     pub(super) fn leaked_lock(&self) -> Option<Violation> {
         let (grant, leases) = self.unused_grant().filter(|it| self.is_kept_alive(it.0))?;
         let name = worker_name(grant.worker);
-        let message = format!("{name} has kept the lock for {leases} leases without holding");
+        let message = format!("{name} has kept the lock for {leases} leases without using it");
         let evidence = self.defect_of_unused(grant);
         Some(Violation::of_library(
             Property::LeakedLock,
@@ -222,7 +222,7 @@ impl Judge<'_> {
     pub(super) fn wasted_lease(&self) -> Option<Violation> {
         let evidence = self.unclaimed_lease(0)?;
         let message = format!(
-            "{} keeps the lock until its lease ends, without holding",
+            "{} keeps the lock until its lease ends, without using it",
             worker_name(evidence.worker)
         );
         let at = Moment {

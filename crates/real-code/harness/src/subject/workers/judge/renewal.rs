@@ -161,8 +161,8 @@ impl Judge<'_> {
         }
         let (first, last) = (seen[0], seen[seen.len() - 1]);
         let message = format!(
-            "the life of {}'s key grows with each renewal, from {} to {}, and a crash would \
-             block the lock for that long",
+            "the time to live of {}'s key grows with each renewal, from {} to {}, and a crash \
+             would block the lock for that long",
             worker_name(hold.worker),
             shown_duration(first.length),
             shown_duration(last.length)
@@ -227,7 +227,8 @@ impl Judge<'_> {
             };
             if is_late {
                 let message = format!(
-                    "{} waits {} before a renewal, which then cannot arrive within the lease",
+                    "{} waits {} before a renewal, so on a real network the renewal would arrive \
+                     after the lease has expired",
                     worker_name(hold.worker),
                     shown_duration(gap)
                 );

@@ -152,9 +152,9 @@ impl Judge<'_> {
             return None;
         }
         let reason = match self.rival_with_same_owner(hold.worker, hold.from) {
-            Some(rival) => format!("the lock is {}'s", worker_name(rival)),
+            Some(rival) => format!("the lock belongs to {}", worker_name(rival)),
             None if self.has_asked(hold) => "it was not granted the lock".to_owned(),
-            None => "no request of it has reached a lock server".to_owned(),
+            None => "none of its requests has reached a lock server".to_owned(),
         };
         let message = format!(
             "{} believes that it holds the lock, but {reason}",

@@ -63,7 +63,8 @@ impl Judge<'_> {
             .filter_map(|it| it.get(BURST - 1).copied())
             .find(is_waiting)?;
         let message = format!(
-            "{} sends {BURST} requests in no time, until the test slows it down",
+            "{} sends {BURST} requests without any delay between them, until the test slows it \
+             down",
             worker_name(worker)
         );
         Some(Violation::of_library(
@@ -92,7 +93,8 @@ impl Judge<'_> {
         let longest = control(&schedule, Some(Silence::AtDrop(0)))?;
         Ok(growth(&longest, worker, LEAKING_GROWTH).map(|(_, most)| {
             let message = format!(
-                "{} has {count} open connections while it waits, and {most} in the longest wait",
+                "{} has {count} open connections while it waits, and {most} during the longest \
+                 possible wait",
                 worker_name(worker)
             );
             Violation::of_library(

@@ -56,7 +56,8 @@ impl Judge<'_> {
             return None;
         }
         let message = format!(
-            "{} holds and suffers no fault, but no write of it is accepted",
+            "{} believes that it holds the lock and is not affected by a fault, but none of its \
+             writes is accepted",
             worker_name(worker)
         );
         let evidence = if self.is_stale(hold, at) {
@@ -148,7 +149,7 @@ impl Judge<'_> {
             && !self.is_stale(hold, hold.until?);
         is_early.then(|| {
             let message = format!(
-                "{} leaves its work unfinished after {}, less than half of its lease",
+                "{} leaves its work unfinished after {}, which is less than half of its lease",
                 thread_name(hold.worker, hold.is_second),
                 show_duration(nanos(self.length(hold)))
             );
