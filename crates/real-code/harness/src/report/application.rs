@@ -333,8 +333,8 @@ impl Report {
                     format!(" ({kinds})")
                 };
                 format!(
-                    "{}{kinds}; up to {} (a yield lets the other copies go first). Faults are \
-                     not injected at most repetitions of a request",
+                    "{}{kinds}; up to {} (a yield lets the other copies go first). Most \
+                     repeated requests are not tested with faults",
                     self.fault_bound(),
                     count(options.yields(), "yield")
                 )
