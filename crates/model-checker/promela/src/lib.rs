@@ -48,7 +48,8 @@ impl std::error::Error for Unsupported {}
 pub fn promela(program: &Program, asked: CheckSet, head: &Head) -> Result<String, Unsupported> {
     if program.timing.is_some() {
         let reason =
-            "it is timed, and Promela has no continuous time; export a variant without `time.step`";
+            "it is timed (it uses real durations), and Promela does not have continuous \
+             time; export a variant without `time.step`";
         return Err(Unsupported(reason.to_owned()));
     }
     if program.has_ambiguous_snapshots() {

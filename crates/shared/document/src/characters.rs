@@ -28,11 +28,11 @@ pub fn is_typographic_quote(character: char) -> bool {
 pub fn invisible(character: char) -> Option<(String, &'static str)> {
     let (kind, help) = match character {
         _ if character.is_ascii() => return None,
-        _ if character.is_whitespace() => ("special space", "replace each with an ordinary space"),
+        _ if character.is_whitespace() => ("special space", "replace each of these characters with an ordinary space"),
         _ if is_harmful(character)
             || matches!(character, '\u{ad}' | '\u{200c}' | '\u{200d}' | '\u{feff}') =>
         {
-            ("invisible character", "delete each of them")
+            ("invisible character", "delete each of these characters")
         }
         _ => return None,
     };

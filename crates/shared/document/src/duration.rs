@@ -19,7 +19,8 @@ pub const MAX_DURATION: Nanos = 365 * 24 * 3600 * 1_000_000_000;
 pub fn needs_step() -> Help {
     Help::with_cause(
         Cause::NeedsStep,
-        "set the longest time that a step takes: `[time]` with `step = \"10ms\"`",
+        "to use real durations, say how long one step can take at most: add `[time]` with \
+         `step = \"10ms\"`",
     )
 }
 

@@ -61,7 +61,8 @@ impl Errors {
             if !errors.contains(&error) {
                 if errors.len() == MAX_REPORTED {
                     omitted = Some(SpecError::new(format!(
-                        "more than {MAX_REPORTED} errors; fix these to see the rest"
+                        "there are more than {MAX_REPORTED} errors; fix these errors to see the \
+                         rest"
                     )));
                     break;
                 }

@@ -98,7 +98,7 @@ fn syntax(text: &Arc<SourceText>, offset: usize, content: &str, error: &Error) -
         opens_text(&text.content[..place.span().start])
             .then_some("put multi-line text, such as code, between `'''` and `'''`")
     };
-    SpecError::at(&place, "this is not TOML", error.message()).help(help)
+    SpecError::at(&place, "this is not valid TOML", error.message()).help(help)
 }
 
 /// Whether one of the last two lines has an unterminated single-line string.

@@ -217,6 +217,6 @@ fn header(line: &str) -> Option<&str> {
 }
 
 fn typographic(place: &Location) -> SpecError {
-    SpecError::at(place, "typographic quotes do not delimit a string", "")
+    SpecError::at(place, "typographic quotes cannot start or end a string", "")
         .help(["use straight quotes throughout: `\"` around a value, `'''` around code"])
 }

@@ -29,7 +29,8 @@ impl AllowedHosts {
         };
         if !self.allows(host) {
             let reason =
-                "the Explorer does not answer to this name; open the address that it has printed";
+                "the Explorer does not accept requests for this host name; open the address that \
+                 it has printed";
             return Err(Refusal::new(421, reason));
         }
         let is_own = |origin: &&str| {

@@ -69,7 +69,7 @@ impl Missing<'_> {
 
     pub(super) fn diagnostic(&self, analysis: &Analysis) -> Diagnostic {
         let names = listed(self.properties.iter().map(|it| it.name()), "and");
-        let message = format!("the variant has no expectation for {names}");
+        let message = format!("the variant does not have an expected verdict for {names}");
         let span = self.table.place.span();
         analysis.diagnostic(&span, DiagnosticSeverity::Hint, &message)
     }

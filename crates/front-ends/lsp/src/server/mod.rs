@@ -118,7 +118,8 @@ impl Server {
     fn receive(&mut self, input: Input) {
         let too_long = || {
             format!(
-                "Fencepost ignores a message of more than {MAX_MESSAGE_MIB} MiB. Its files have at most 1 MiB."
+                "Fencepost ignored a message of more than {MAX_MESSAGE_MIB} MiB. A model or code \
+                 file can have at most 1 MiB."
             )
         };
         match input {

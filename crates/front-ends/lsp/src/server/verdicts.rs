@@ -39,7 +39,7 @@ impl Server {
             Some((analysis.file.clone()?, missing.properties))
         });
         let (file, properties) =
-            task.ok_or_else(|| failure("the model has errors, or the variant lacks no verdict"))?;
+            task.ok_or_else(|| failure("the model has errors, or the variant already has all its expected verdicts"))?;
         let message = format!("Checking the variant `{variant}`…");
         let (check, events, texts) = (self.host.check, self.events.clone(), self.texts(&uri));
         let run = move || {
@@ -94,7 +94,7 @@ impl Server {
                 self.show(MessageType::Info, &message);
             }
             Err(reason) => {
-                let message = format!("No verdicts for `{}`: {reason}", checked.variant);
+                let message = format!("No verdicts were added to `{}`: {reason}", checked.variant);
                 self.show(MessageType::Warning, &message);
             }
         }

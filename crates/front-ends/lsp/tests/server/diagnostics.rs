@@ -7,7 +7,7 @@ use crate::client::{Client, URI};
 use crate::{MODEL, changed};
 
 const NONE: [&str; 0] = [];
-const TYPO: &str = "aquire: the service `lock` has no operation `aquire`";
+const TYPO: &str = "aquire: the service `lock` does not have an operation `aquire`";
 
 fn errors(text: &str) -> Vec<String> {
     Client::with(text).errors()
@@ -33,7 +33,7 @@ fn an_error_has_the_notes_of_the_command_and_goes_when_it_is_fixed() {
     let mut client = Client::with(&changed("lock.acquire", "lock.aquire"));
     assert_eq!(
         client.diagnostics()[0]["message"],
-        "the service `lock` has no operation `aquire`\nnote: it has `acquire` and `release`\nhelp: did you mean `acquire`?"
+        "the service `lock` does not have an operation `aquire`\nnote: available operations: `acquire` and `release`\nhelp: did you mean `acquire`?"
     );
     client.open(URI, MODEL);
     assert_eq!(client.errors(), NONE);
@@ -82,7 +82,7 @@ fn a_syntax_error_hides_no_error_in_the_same_code_or_in_other_code() {
             "if owner = caller and",
             "=: expected the end of the line",
         ),
-        ("lease-time = 5", "lease-time = = 5", "=: this is not TOML"),
+        ("lease-time = 5", "lease-time = = 5", "=: this is not valid TOML"),
     ];
     for (old, new, expected) in cases {
         let found = errors(&changed(old, new).replace("lock.acquire", "lock.aquire"));
@@ -104,7 +104,7 @@ fn several_lines_that_are_not_toml_are_all_reported() {
     assert_eq!(
         found
             .iter()
-            .filter(|it| it.ends_with("this is not TOML"))
+            .filter(|it| it.ends_with("this is not valid TOML"))
             .count(),
         2,
         "{found:?}"

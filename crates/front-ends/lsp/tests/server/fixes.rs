@@ -134,7 +134,7 @@ fn missing_verdicts_are_added_in_the_style_of_the_table() {
         let mut client = Client::with(&format!("{MODEL}{variant}"));
         assert!(
             client.errors()[0]
-                .starts_with("[[variant]]: the variant has no expectation for `grant-overlap`")
+                .starts_with("[[variant]]: the variant does not have an expected verdict for `grant-overlap`")
         );
         let command = client.ask_at("codeAction", "name = |\"v\"")[0]["command"].clone();
         client.call("workspace/executeCommand", command).unwrap();

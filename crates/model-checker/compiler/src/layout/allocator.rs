@@ -52,8 +52,10 @@ impl Allocator<'_> {
         match self.layout.slots.get(usize::from(u16::MAX)) {
             None => Ok(()),
             Some(slot) => Err(format!(
-                "more than 65,535 values in the state, with notices, leases and monitors; `{}` is the first that does not fit. \
-                 Use smaller variables and notices, or fewer locks, servers or clients",
+                "the state of the model has more than 65,535 values, including those for \
+                 notifications, leases and property checks; `{}` is the first value that does \
+                 not fit. Use smaller variables and notifications, or fewer locks, servers or \
+                 clients",
                 slot.name
             )),
         }

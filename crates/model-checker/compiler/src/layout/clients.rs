@@ -220,7 +220,7 @@ impl Allocator<'_> {
             {
                 let timer = self
                     .fixed_slot(client, thread, place)
-                    .ok_or("`hold while` needs a timer that outlives the step")?;
+                    .ok_or("`hold while` needs a timer that still exists after the current step")?;
                 let timers = by_lock.entry(*lock).or_default();
                 if !timers.contains(&timer) {
                     timers.push(timer);

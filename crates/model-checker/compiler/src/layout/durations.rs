@@ -31,7 +31,7 @@ pub(super) fn max_leases(program: &Program) -> Result<Vec<u16>, String> {
     for (lock, length) in grants {
         let length = length
             .or(longest)
-            .ok_or("the length of a grant has no bound")?;
+            .ok_or("the length of a lease does not have an upper limit")?;
         if length > 0 {
             leases[lock] = length
                 .saturating_add(program.adversary.clocks.set_back())
@@ -55,7 +55,7 @@ pub(super) fn max_wait(program: &Program, code: &Code) -> Result<u16, String> {
     let longest = durations
         .flatten()
         .try_fold(0, |longest, it| Some(max_ticks(program, it)?.max(longest)));
-    longest.ok_or_else(|| format!("a wait in `{}` has no bound", code.name))
+    longest.ok_or_else(|| format!("a wait in `{}` does not have an upper limit", code.name))
 }
 
 /// A duration outside the range of `u16` is an error when it is evaluated.

@@ -8,7 +8,7 @@ impl Program {
     pub fn assumptions(&self) -> Vec<String> {
         let mut sees_crashes = false;
         self.each_expression(&mut |_, expr| sees_crashes |= matches!(expr, Expr::IsUp(_)));
-        let words = "servers know at once which of them are up";
+        let words = "servers know immediately which of them are up";
         sees_crashes
             .then(|| words.to_string())
             .into_iter()

@@ -76,14 +76,14 @@ pub(super) fn adversary(
                 let found = names.iter().position(|one| one == name);
                 if found.is_none() {
                     let title = format!(
-                        "the service {} has no operation {}",
+                        "the service {} does not have an operation {}",
                         quoted(&rule.service),
                         quoted(name)
                     );
                     report
                         .in_declaration(rule.place, title)
                         .nearest(name, &names)
-                        .note(format!("it has {}", listed(&names, "and")));
+                        .note(format!("available operations: {}", listed(&names, "and")));
                     continue;
                 }
                 found.map(to_id)
@@ -173,14 +173,16 @@ pub(super) fn partition(
     of.dedup();
     let has_server = of.iter().any(|it| matches!(it, Machine::Server(..)));
     if !has_server || of.len() < 2 {
-        let title = "this partition cannot cut any link".to_string();
+        let title = "this partition would not disconnect anything".to_string();
         let error = report.in_declaration(rule.place, title);
-        error.help("clients talk to services only: name a service and another service or client");
+        error.help("clients only talk to services, so name a service and at least one other service or \
+             client");
     } else if of.len() > MOST_APART {
         let title = format!("a partition cannot involve {} machines", of.len());
         let error = report.in_declaration(rule.place, title);
         error.help(format!(
-            "at most {MOST_APART} clients and servers: select them with `between`"
+            "a partition can involve at most {MOST_APART} clients and servers; select them with \
+             `between`"
         ));
     }
     Some(PartitionRule {
@@ -204,11 +206,11 @@ fn unknown_machine(name: &str, place: u32, env: &Env<'_>, report: &mut Diagnosti
     let services = env.services.iter().map(|service| service.name);
     let kinds = env.kinds.iter().map(|kind| kind.name);
     let known: Vec<&str> = services.chain(kinds).collect();
-    let title = format!("there is nothing named {} to crash", quoted(name));
+    let title = format!("there is no service or client named {} that could crash", quoted(name));
     report
         .in_declaration(place, title)
         .nearest(name, &known)
-        .note(format!("it can be {}", listed(&known, "or")));
+        .note(format!("you can name {}", listed(&known, "or")));
 }
 
 fn clients_named(name: &str, env: &Env<'_>) -> Vec<usize> {
@@ -322,10 +324,10 @@ fn unknown_pause(name: &str, place: u32, env: &Env<'_>, report: &mut Diagnostics
     report
         .in_declaration(
             place,
-            format!("there is nothing named {} to pause", quoted(name)),
+            format!("there is nothing named {} that could be paused", quoted(name)),
         )
         .nearest(name, &known)
-        .note(format!("it can be {}", listed(&known, "or")));
+        .note(format!("you can name {}", listed(&known, "or")));
 }
 
 /// How often a `fault` block of a service may run. The budget is 0 if the model does not enable that fault.
@@ -354,7 +356,7 @@ pub(super) fn check_faults(
         }
         let names: Vec<&str> = faults.iter().map(|fault| fault.name.as_str()).collect();
         let title = format!(
-            "the service {} declares no fault {}",
+            "the service {} does not declare a fault {}",
             quoted(&rule.service),
             quoted(&rule.fault)
         );
@@ -363,11 +365,11 @@ pub(super) fn check_faults(
             .nearest(&rule.fault, &names);
         if names.is_empty() {
             error.help(format!(
-                "declare it in its code: `fault {} when …`",
+                "declare the fault in the code of the service: `fault {} when …`",
                 rule.fault
             ));
         } else {
-            error.note(format!("it declares {}", listed(&names, "and")));
+            error.note(format!("the service declares {}", listed(&names, "and")));
         }
     }
 }

@@ -55,7 +55,8 @@ impl Lower<'_, '_> {
             self.report
                 .error(
                     span,
-                    "the first interval must be positive, and at most the cap",
+                    "the first interval must be greater than 0, and must not be longer than the \
+                     maximum after `doubling to`",
                 )
                 .help(Help::replace(
                     "write for example `{}`",

@@ -170,8 +170,8 @@ impl Lower<'_, '_> {
                 .is_none_or(|one| !matches!(one.node, Aggregate::Count | Aggregate::Each))
         {
             self.report
-                .error(span, "this call needs an explicit quorum")
-                .note("the number of servers called is not constant")
+                .error(span, "this call must say how many positive responses it needs")
+                .note("the number of servers that it calls is not a constant")
                 .help(Help::new(
                     Change::Append,
                     "add one of `{}`, `{}`",
@@ -199,8 +199,8 @@ impl Lower<'_, '_> {
             Context::Thread(..) | Context::Handler(_) => true,
             Context::Operation(..) | Context::Action(_) | Context::Property => {
                 self.report
-                    .error(span, "a server cannot wait for a reply")
-                    .help("use `send`, which does not wait");
+                    .error(span, "a server cannot wait for the response to a call")
+                    .help("write `send` before the call, so that the server does not wait");
                 false
             }
         }
@@ -244,11 +244,11 @@ impl Lower<'_, '_> {
                 .map(|one| one.name.node.as_str())
                 .collect();
             let title = format!(
-                "the service {} has no operation {}",
+                "the service {} does not have an operation {}",
                 quoted(self.env.services[service].name),
                 quoted(&name.node)
             );
-            self.report.unknown(name, title, "it has", &names);
+            self.report.unknown(name, title, "available operations:", &names);
         }
         found
     }
@@ -286,7 +286,7 @@ impl Lower<'_, '_> {
             let error = self.report.error(span, title);
             if !params.is_empty() {
                 let names: Vec<&str> = params.iter().map(|param| param.name.as_str()).collect();
-                error.note(format!("they are {}", listed(&names, "and")));
+                error.note(format!("the operation takes {}", listed(&names, "and")));
             } else {
                 drop(error);
             }
@@ -340,20 +340,21 @@ impl Lower<'_, '_> {
                 let error = self.report.error(
                     span,
                     format!(
-                        "the service {} has {servers} servers, so the call needs a target",
+                        "the service {} has {servers} servers, so the call must say which of \
+                         them it goes to",
                         quoted(name)
                     ),
                 );
                 if waiting {
                     error.help(Help::new(
                         Change::Append,
-                        "add one of `{}`, `{}`, `{}`, `at S`",
+                        "add `{}`, `{}` or `{}`, or add `at S` to call the server S",
                         &["from majority", "to all", "at any server"],
                     ));
                 } else {
                     error.help(Help::new(
                         Change::Append,
-                        "add one of `{}`, `{}`, `{}`, `to S`",
+                        "add `{}`, `{}` or `{}`, or add `to S` to send to the server S",
                         &["to all", "to others", "at any server"],
                     ));
                 }
@@ -368,8 +369,8 @@ impl Lower<'_, '_> {
             ast::CallTarget::Others => {
                 if self.context.service() != Some(service) {
                     self.report
-                        .error(span, "`others` is valid only within the same service")
-                        .help("`to all` asks every server");
+                        .error(span, "`others` can only be used by a server that sends to its own service")
+                        .help("to call every server, write `to all`");
                     return None;
                 }
                 Some((CallTarget::Others, Some(servers - 1)))
@@ -417,11 +418,12 @@ impl Lower<'_, '_> {
                         self.report.error(
                             span,
                             format!(
-                                "cannot require {} from {}",
-                                counted(number, "answer"),
+                                "this call cannot wait for {} from {}",
+                                counted(number, "response"),
                                 counted(max, "server")
                             ),
-                        );
+                        ).help("the number after `from` must be at least 1, and at most the number \
+                             of servers that are called");
                         None
                     }
                 }
@@ -475,7 +477,8 @@ impl Lower<'_, '_> {
         if let Some(gather) = &call.gather {
             if targets > 1 {
                 self.report
-                    .error(&gather.span, "this yields a single value");
+                    .error(&gather.span, "this prefix combines the responses into one value, which cannot be \
+                         assigned to several variables");
                 return None;
             }
             return self.aggregate(prepared, gather, values, &name);
@@ -487,8 +490,10 @@ impl Lower<'_, '_> {
         if !prepared.one_server() {
             if targets > 1 {
                 self.report
-                    .error(span, "a call to several servers returns yes or no")
-                    .help("for a value, say `highest of`, `lowest of`, `same of` or `each of`");
+                    .error(span, "a call to several servers only returns `yes` or `no`, which cannot be \
+                         assigned to several variables")
+                    .help("to get a value from the responses, assign to one variable, and write \
+                         `highest of`, `lowest of`, `same of` or `each of` before the call");
                 return None;
             }
             return Some((ReplyMode::YesNo, vec![Some(Type::YesNo); targets]));
@@ -509,7 +514,7 @@ impl Lower<'_, '_> {
                 1 => "one value".to_string(),
                 n => format!("{n} values"),
             };
-            let title = format!("{} returns {has}, not {targets}", quoted(&name));
+            let title = format!("{} returns {has}, but the call is assigned to {targets} variables", quoted(&name));
             self.report
                 .error(span, title)
                 .depends_on(Dependency::Operation(name));
@@ -524,7 +529,7 @@ impl Lower<'_, '_> {
             self.report
                 .error(span, title)
                 .depends_on(Dependency::Operation(name))
-                .help("take all of them: `a, b = …`");
+                .help("assign each value to a variable, as in `a, b = …`");
             return None;
         }
         let types = values
@@ -572,7 +577,8 @@ impl Lower<'_, '_> {
                 self.report
                     .error(
                         &gather.span,
-                        format!("{} returns {has}, not one", quoted(name)),
+                        format!("{} returns {has}, but this prefix needs exactly one value from \
+                             each server", quoted(name)),
                     )
                     .depends_on(Dependency::Operation(name.to_owned()));
                 return None;
@@ -592,14 +598,14 @@ impl Lower<'_, '_> {
             && !ordered
         {
             let title = format!(
-                "{} returns {}, which has no order",
+                "{} returns {}, which does not have a highest or lowest value",
                 quoted(name),
                 type_name(&value)
             );
             self.report
                 .error(&gather.span, title)
                 .depends_on(Dependency::Operation(name.to_owned()))
-                .help("`same of` is the value if all are the same");
+                .help("write `same of` to get the value on which all positive responses agree");
             return None;
         }
         if let (Aggregate::Highest | Aggregate::Lowest, Type::Counter(_)) = (gather.node, &value) {
@@ -673,8 +679,9 @@ impl Lower<'_, '_> {
         let yes_no = answer == ReplyMode::YesNo;
         if tested && let ReplyMode::Count | ReplyMode::Each = answer {
             self.report
-                .error(span, "`retry` repeats a call until it succeeds")
-                .note("`count of` and `each of` never fail");
+                .error(span, "`retry` cannot be used with `count of` or `each of`")
+                .note("`retry` repeats a call until it succeeds, but `count of` and `each of` \
+                     never fail");
             return None;
         }
         if targets.is_empty() {
@@ -702,11 +709,12 @@ impl Lower<'_, '_> {
             if let Ty::Is(known) = &found.ty
                 && !is_assignable(known, &ty)
             {
-                let title = format!("the answer is {}, not {}", type_name(&ty), type_name(known));
+                let title = format!("the call returns {}, but this variable holds {}", type_name(&ty), type_name(known));
                 let error = self.report.error(&target.span, title);
                 if ty == Type::YesNo && !call.to.eq(&ast::CallTarget::Unsaid) {
                     error.help(
-                        "for a value of several servers, say `highest of`, `same of` or `each of`",
+                        "to get a value from several servers, write `highest of`, `same of` or \
+                         `each of` before the call",
                     );
                 }
                 return None;
@@ -775,7 +783,8 @@ impl Lower<'_, '_> {
     ) {
         if !matches!(self.context, Context::Thread(..)) {
             self.report
-                .error(span, "only a thread can `retry`: it takes several steps");
+                .error(span, "`retry` can only be used in a thread of a client, because it takes several \
+                     steps");
             return;
         }
         let backoff = interval.and_then(|it| self.begin_backoff(it));
@@ -808,17 +817,18 @@ impl Lower<'_, '_> {
         if let Context::Action(_) = self.context {
             self.report
                 .error(span, "a server can only `send` from an operation")
-                .note("a server sends on behalf of the caller of an operation");
+                .note("a server sends on behalf of the client that called the operation, and this \
+                     code does not have a caller");
             return;
         }
         if let Some(gather) = &call.gather {
             self.report
-                .error(&gather.span, "`send` does not wait for a reply");
+                .error(&gather.span, "`send` does not wait for responses, so it cannot combine them");
         }
         if call.enough.is_some() {
             self.report
-                .error(span, "`send` does not wait for a reply")
-                .help("leave out `from …`; say `to all` for all servers");
+                .error(span, "`send` does not wait for responses, so it cannot be used with `from`")
+                .help("leave out `from …`; to send to all servers, write `to all`");
             return;
         }
         if let Some(prepared) = self.prepared(call, span, false) {

@@ -10,7 +10,7 @@ impl Lower<'_, '_> {
         if self.context.kind().is_none() {
             self.report
                 .error(span, "only the code of a client can test why a call failed")
-                .note("nothing else waits for answers");
+                .note("only clients wait for the response to a call");
             return Typed::unknown();
         }
         Typed::yes_no(self.call_failure_is(Literal::Choice(failure as u8), span))
@@ -47,9 +47,9 @@ impl Lower<'_, '_> {
         // A type that is not inferred yet, or another error, may have left the call out.
         if !(has_call || self.report.quiet || self.report.has_failed) {
             self.report
-                .error(first_test, "there is no call to test")
-                .note("this refers to the last call of the same thread or handler")
-                .note("`send` and `await` do not count");
+                .error(first_test, "this tests why a call failed, but there is no call")
+                .note("the condition refers to the last call of the same thread or handler")
+                .note("`send` and `await` do not count as calls");
         }
     }
 }

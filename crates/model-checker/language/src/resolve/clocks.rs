@@ -173,32 +173,35 @@ fn offset_of<'p>(decls: &'p [ClockDecl], owner: &Owner) -> Option<&'p (Offset, u
 
 fn report_unbounded_drift(report: &mut Diagnostics, place: u32, name: &str) {
     let title = format!(
-        "the clock of {} is read with `now`, so it cannot drift",
+        "the clock of {} cannot drift, because the code reads it with `now`",
         quoted(name)
     );
     report
         .in_declaration(place, title)
-        .label("its offset would grow without bound")
-        .note("`now` is compared with other readings; a rate is for timers, waits and leases")
+        .label("with this setting, the clock's error would grow without limit")
+        .note("a drift rate is for timers, waits and leases, and not for readings of `now` that \
+             the code compares")
         .help(
-            "bound the skew with `offset`, or set the rate for other clocks only: `[clock.NAME]`",
+            "use `offset` to give the maximum clock skew instead, or set the rate only for other \
+             clocks, in `[clock.NAME]`",
         );
 }
 
 fn report_unbounded_offset(report: &mut Diagnostics, place: u32, name: &str) {
-    let title = format!("the clock of {} needs a bounded offset", quoted(name));
+    let title = format!("the offset of the clock of {} must have a limit", quoted(name));
     report
         .in_declaration(place, title)
-        .label("the code reads it with `now`")
-        .note("`\"any\"` is for clocks that are never compared")
+        .label("the code reads this clock with `now`")
+        .note("`\"any\"` can only be used for clocks whose readings are never compared")
         .help("give the maximum skew, such as `offset = 3` in ticks or `offset = \"1s\"`");
 }
 
 fn report_unbounded_jumps(report: &mut Diagnostics, place: u32) {
     report
-        .in_declaration(place, "the number of clock jumps must be bounded")
-        .label("each jump adds to the offset")
-        .note("any number of jumps is for clocks that are never set back, and that no code reads")
+        .in_declaration(place, "the number of clock jumps must have a limit")
+        .label("each jump adds to the clock's offset")
+        .note("the number can only be unlimited if the clock never jumps back and the code never \
+             reads it")
         .help(Help::replace(
             "write a number, such as `{}`",
             &["times = 1"],
@@ -354,10 +357,10 @@ pub(super) fn check_names(decl: &ModelDecl, program: &Program, report: &mut Diag
             report
                 .in_declaration(
                     clock.place,
-                    format!("there is no clock owner named {}", quoted(of)),
+                    format!("there is nothing named {} that has a clock", quoted(of)),
                 )
                 .nearest(of, &names)
-                .note(format!("there are clocks of {}", listed(&names, "and")));
+                .note(format!("you can set the clock of {}", listed(&names, "and")));
         }
     }
 }

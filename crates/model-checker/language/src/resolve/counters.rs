@@ -9,11 +9,12 @@ use crate::syntax::ast::{BinaryOp, Expr, SpannedExpr};
 
 const TITLE: &str = "counters do not support arithmetic";
 
-pub(super) const NO_NUMERIC_VALUE: &str = "a counter has no numeric value: `raise` it, copy it, or compare it with \
-                                           another counter; a number has bounds, such as `0..9`";
+pub(super) const NO_NUMERIC_VALUE: &str = "a counter has no numeric value: you can only increment it with `raise`, copy it, or \
+     compare it with another counter; if you need a number, declare a range such as `0..9`";
 
 pub(super) const COUNTER_IS_A_TYPE: &str =
-    "`counter` is a type: declare `last: counter` under `state`, and count with `raise last`";
+    "`counter` is a type: declare `last: counter` under `state`, and increment it with \
+     `raise last`";
 
 impl Lower<'_, '_> {
     pub(super) fn is_counter(&mut self, expr: &SpannedExpr) -> bool {
@@ -56,7 +57,8 @@ impl Lower<'_, '_> {
             ));
         } else {
             error
-                .help(format!("to count, write `raise {counter}` and then `{target} = {counter}`"))
+                .help(format!("to increment `{counter}`, write `raise {counter}` and then \
+                         `{target} = {counter}`"))
                 .help(format!("to leave `{counter}` as it is, write `{target} = {counter}` and then `raise {target}`"));
         }
         true

@@ -80,7 +80,7 @@ pub(super) fn declare<'p>(
             report.exceed_in_declaration(limits::WORDS, parameter.place);
         }
         if RESERVED.contains(&parameter.name.as_str()) {
-            let title = format!("{} cannot be a name", quoted(&parameter.name));
+            let title = format!("{} is a reserved word, so it cannot be a name", quoted(&parameter.name));
             report
                 .in_declaration(parameter.place, title)
                 .note(format!("reserved words: {}", listed(RESERVED, "and")));
@@ -270,16 +270,16 @@ fn kind<'p>(
                 });
             }
             Item::Operation { .. } | Item::When { .. } | Item::Fault { .. } => {
-                misplaced(item, "belongs to a service, and this is a client", report);
+                misplaced(item, "can only be declared in a service, and not in a client", report);
             }
             _ => {}
         }
     }
     if !reject_actions(decl, client.source, report) && threads.is_empty() {
-        let title = format!("the client {} does nothing", quoted(&client.name));
+        let title = format!("the code of the client {} does not have any statements to run", quoted(&client.name));
         report
             .error(&(0..0), title)
-            .help("write what it does, beginning with `loop` or with `thread NAME`");
+            .help("write what the client does, starting for example with `loop` or `thread NAME`");
     }
     KindEnv {
         name: &client.name,
@@ -296,8 +296,9 @@ fn kind<'p>(
 fn reject_actions(decl: &ModelDecl, source: u16, report: &mut Diagnostics) -> bool {
     for (_, header) in decl.actions(source) {
         report
-            .error(header, "an action belongs to a service")
-            .help("in a client, write a thread with `wait any` in a `loop`");
+            .error(header, "an action can only be declared in a service")
+            .help("to let a client do something at any time, write a thread with `wait any` in a \
+                 `loop`");
     }
     decl.actions(source).next().is_some()
 }
@@ -470,13 +471,15 @@ fn service_state(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
         variable.survives = kind != StateKind::Volatile;
         if kind == StateKind::Durable {
             report
-                .error(&field.name.span, "a service has no `durable state`")
-                .note("its `state` survives a restart; `volatile state` does not");
+                .error(&field.name.span, "`durable state` cannot be used in a service")
+                .note("use `state`, which survives a restart of the server, or `volatile state`, \
+                     which a restart resets");
         }
         if let (StateKind::Volatile, Type::Data(_)) = (kind, innermost(&variable.ty)) {
             report
-                .error(&field.name.span, "protected data survives a restart")
-                .help("declare it under `state`; what guards it may be volatile");
+                .error(&field.name.span, "a `data` variable cannot be volatile, because protected data survives a \
+                     restart")
+                .help("declare it under `state`; the lock that guards it can still be volatile");
         }
         check_unique(env.fields(service), field, report);
         let service = &mut env.services[service];
@@ -530,7 +533,7 @@ fn variable(
     };
     if field.guarded_by.is_some() && ty != Type::Data(DataId(0)) {
         report
-            .error(&field.name.span, "only `data` is guarded by a lock")
+            .error(&field.name.span, "`guarded by` can only be used with the type `data`")
             .help(Help::new(Change::Remove, "leave out `{}`", &["guarded by"]));
     }
     for per in field.per.iter().rev() {
@@ -619,7 +622,8 @@ fn guards(env: &mut Env<'_>, report: &mut Diagnostics) {
                         &field.name.span,
                         "the data and its lock have different `per` clauses",
                     )
-                    .help("give both the same `per` clause, or name one lock that guards all");
+                    .help("give both the same `per` clause, or name a single lock that guards all \
+                         entries");
                 continue;
             }
             for (position, data) in env.data[DataId::from(first)..]
@@ -649,7 +653,7 @@ fn guard(
             [] => None,
             [only] => Some((only, 1)),
             _ => {
-                let title = format!("which lock guards {}?", quoted(&field.name.node));
+                let title = format!("the model must say which lock guards {}", quoted(&field.name.node));
                 let names = env.locks.iter().map(|lock| lock.name.as_str());
                 // A table of values usually has a table of locks, and not one lock of that table.
                 let example = match env.locks[LockId(0)].name.split_once('[') {
@@ -658,9 +662,9 @@ fn guard(
                 };
                 report
                     .error(&field.name.span, title)
-                    .note(format!("there are several: {}", listed(names, "and")))
+                    .note(format!("the model has several locks: {}", listed(names, "and")))
                     .help(format!(
-                        "name it after the type, as in `data guarded by {example}`"
+                        "name the lock after the type, as in `data guarded by {example}`"
                     ));
                 None
             }
@@ -701,7 +705,7 @@ fn operations(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
                 });
             }
             Item::Thread { .. } | Item::OnNotice { .. } => {
-                misplaced(item, "belongs to a client, and this is a service", report);
+                misplaced(item, "can only be declared in a client, and not in a service", report);
             }
             _ => {}
         }
@@ -727,7 +731,7 @@ pub(super) fn arguments(
             Owner::Node(_) | Owner::Property => None,
         };
         if let Some(shadowed) = shadowed {
-            let title = format!("{} shadows a variable", quoted(&param.name.node));
+            let title = format!("{} is already the name of a variable", quoted(&param.name.node));
             report
                 .error(&param.name.span, title)
                 .beside(&shadowed.span, "declared here")
@@ -761,9 +765,9 @@ fn client_state(env: &mut Env<'_>, kind: usize, report: &mut Diagnostics) {
             report
                 .error(
                     &field.name.span,
-                    "a client has `state` and `durable state` only",
+                    "a client can only declare variables under `state` or `durable state`",
                 )
-                .note("its `state` is the memory of a process");
+                .note("a client's `state` is the memory of its process, so a restart resets it");
         }
         let Some(mut variable) = variable(env, &owner, field, report) else {
             continue;
@@ -787,9 +791,10 @@ fn client_state(env: &mut Env<'_>, kind: usize, report: &mut Diagnostics) {
 fn refuse_protected(variable: &VariableEnv, report: &mut Diagnostics) {
     if let Type::Grant(_) | Type::Data(_) = innermost(&variable.ty) {
         report
-            .error(&variable.span, "only a service has grants and data")
+            .error(&variable.span, "`grant` and `data` variables can only be declared in a service")
             .help(
-                "a client keeps a snapshot: `copy of` and the name of the data, with its service",
+                "to keep a value that the client has read, declare a snapshot of the data, as in \
+                 `copy of store.value`",
             );
     }
 }
@@ -809,7 +814,7 @@ fn node_state(
         if !matches!(item.node, Item::State { .. } | Item::Action(_)) {
             misplaced(
                 item,
-                "does not belong to a node, which has `state` only",
+                "cannot be declared in a node, because a node can only have `state`",
                 report,
             );
         }

@@ -65,7 +65,7 @@ impl Diagnostics {
                 None,
                 "internal error: this code could not be compiled".into(),
             )
-            .note("this is a defect of Fencepost, not of the model")
+            .note("this is a bug in Fencepost, and not in your model")
             // Code that the loader could not read may be the cause.
             .depends_on(Dependency::AllCode);
         }

@@ -140,7 +140,8 @@ pub fn resolve_timed(
             "the model has more than {MAX_DURATIONS} distinct durations"
         ))
         .help(
-            "use the same duration in several places, and cap one that grows with `min(…, limit)`",
+            "use the same duration in several places, and limit any duration that grows with \
+             `min(…, limit)`",
         );
     Err(report.into_sorted())
 }

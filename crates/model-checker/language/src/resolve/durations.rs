@@ -132,7 +132,7 @@ impl Lower<'_, '_> {
         let title = format!("{what} is not supported in a timed model");
         self.reject_if_reachable(
             NotConstant::new(span, title)
-                .help(format!("{instead}; or check in ticks, without `time.step`")),
+                .help(format!("{instead}; or remove `time.step` to check the model in ticks")),
         )
     }
 
@@ -143,7 +143,7 @@ impl Lower<'_, '_> {
             self.unsupported(
                 span,
                 "comparing values that contain timers",
-                "keep timers out of sets and queues, in a table such as `timer per client`",
+                "do not put timers in sets or queues; use a table such as `timer per client`",
             );
         }
     }
@@ -205,8 +205,9 @@ impl Lower<'_, '_> {
             ),
             _ => self.unsupported(
                 span,
-                "arithmetic on several durations in variables, or on part of a variable,",
-                "copy the part to a variable of its own, or choose between constants with `if`",
+                "arithmetic on several duration variables, or on a field or entry of a variable,",
+                "copy the field or entry to a separate variable, or choose between constants \
+                 with `if`",
             ),
         }
     }

@@ -104,15 +104,15 @@ impl Lower<'_, '_> {
         let typed = self.expr(expr, Some(&Type::YesNo));
         match &typed.ty {
             Ty::Is(Type::YesNo) | Ty::Unknown => typed,
-            Ty::None => self.wrong_type(expr, "none", "yes or no"),
+            Ty::None => self.wrong_type(expr, "none", "a `yes/no` value"),
             Ty::Is(ty) => {
                 let maybe = can_be_none(ty);
                 let words = type_name(ty);
                 let error = self
                     .report
-                    .error(&expr.span, format!("this is {words}, not yes or no"));
+                    .error(&expr.span, format!("this is {words}, not a `yes/no` value"));
                 if maybe {
-                    error.help("test for a value: `… is not none`");
+                    error.help("to test whether there is a value, write `… is not none`");
                 }
                 Typed::unknown()
             }
@@ -181,7 +181,7 @@ impl Lower<'_, '_> {
                     };
                     self.report.error(
                         &expr.span,
-                        format!("this is {value}, which is never within {min}..{max}"),
+                        format!("this value is {value}, so it can never be in the range {min}..{max}"),
                     );
                     return false;
                 }
@@ -253,8 +253,8 @@ impl Lower<'_, '_> {
             .error(&expr.span, "`caller` is not available here")
             .note("only an operation has a caller");
         match self.context {
-            Context::Action(_) => error.help("name the client: `for any client c, when …`"),
-            _ => error.help("the current client is `me`"),
+            Context::Action(_) => error.help("to refer to a client in a rule, write `for any client c, when …`"),
+            _ => error.help("to refer to the current client, write `me`"),
         };
         Typed::unknown()
     }
@@ -348,7 +348,7 @@ impl Lower<'_, '_> {
         self.dead = dead || decided;
         let saved = self
             .no_calls
-            .replace("a call cannot follow `and` or `or` here: use `if`");
+            .replace("a call cannot follow `and` or `or` here; put the call in a separate `if`");
         let other = self.yes_no(right);
         self.no_calls = saved;
         self.dead = dead;
@@ -427,7 +427,7 @@ impl Lower<'_, '_> {
                     let span = left.span.start..right.span.end;
                     let error = self
                         .report
-                        .error(&span, format!("{} is never none", type_name(ty)));
+                        .error(&span, format!("{} is never `none`, so this comparison always has the same result", type_name(ty)));
                     if self.context != Context::Property
                         && let Some(help) = how_to_avoid_none(ty)
                     {
@@ -445,7 +445,8 @@ impl Lower<'_, '_> {
                     let span = left.span.start..right.span.end;
                     self.report
                         .error(&span, format!("{words} cannot be compared"))
-                        .note("compare versions instead of snapshots; test timers with `is running` or `is over`");
+                        .note("instead of snapshots, compare versions (`version of …`); test a \
+                             timer with `is running` or `is over`; compare tables entry by entry");
                     return Typed::unknown();
                 }
                 let (ty, given) = (ty.clone(), given.clone());
@@ -486,8 +487,8 @@ impl Lower<'_, '_> {
             match &typed.ty {
                 Ty::None => {
                     self.report
-                        .error(&side.span, "`none` has no order")
-                        .help("test for it with `is none`");
+                        .error(&side.span, "`none` cannot be compared with `<`, `<=`, `>` or `>=`")
+                        .help("to test for `none`, write `is none`");
                     return Typed::unknown();
                 }
                 Ty::Is(Type::Number { .. } | Type::Counter(_) | Type::Instant { .. })
@@ -497,7 +498,7 @@ impl Lower<'_, '_> {
                 Ty::Is(ty) => {
                     let words = type_name(ty);
                     self.report
-                        .error(&side.span, format!("{words} has no order"))
+                        .error(&side.span, format!("{words} cannot be compared with `<`, `<=`, `>` or `>=`"))
                         .note("only numbers, counters and instants are ordered");
                     return Typed::unknown();
                 }
@@ -681,8 +682,8 @@ impl Lower<'_, '_> {
     fn version_of(&mut self, of: &SpannedExpr) -> Typed {
         if self.context.service().is_none() {
             self.report
-                .error(&of.span, "a service's variables are private")
-                .help("let an operation return `version of …`");
+                .error(&of.span, "a client cannot read a service's variables directly")
+                .help("add an operation to the service that returns `version of …`");
             return Typed::unknown();
         }
         match self.data_place(of) {
@@ -704,8 +705,8 @@ impl Lower<'_, '_> {
                     || self.env.sharing.holders_of(&place.ty).is_some();
                 if pick.first && is_set {
                     self.report
-                        .error(&expr.span, "a set has no first member")
-                        .help("`any p in s` chooses nondeterministically");
+                        .error(&expr.span, "a set does not have a first member")
+                        .help("to pick an arbitrary member, write `any p in s`");
                     return Typed::unknown();
                 }
                 let condition = self.picked(pick, &member);
@@ -721,7 +722,7 @@ impl Lower<'_, '_> {
                 if pick.first {
                     self.report
                         .error(&expr.span, "only a queue has a first member")
-                        .help("`any` chooses nondeterministically");
+                        .help("to pick an arbitrary value, write `any` instead of `first`");
                     return Typed::unknown();
                 }
                 let condition = self.picked(pick, &member);
@@ -788,10 +789,10 @@ impl Lower<'_, '_> {
                 self.report
                     .error(
                         &field.span,
-                        format!("the record has no field {}", quoted(&field.node)),
+                        format!("the record does not have a field {}", quoted(&field.node)),
                     )
                     .nearest(&field.node, &declared)
-                    .note(format!("it has {}", listed(&declared, "and")));
+                    .note(format!("available fields: {}", listed(&declared, "and")));
             }
         }
         let mut values = Vec::new();
@@ -799,7 +800,7 @@ impl Lower<'_, '_> {
             let Some((_, value)) = given.iter().find(|(name, _)| name.node == *field) else {
                 self.report.error(
                     &name.span,
-                    format!("the field {} has no value", quoted(field)),
+                    format!("this record needs a value for the field {}", quoted(field)),
                 );
                 continue;
             };
@@ -851,7 +852,7 @@ impl Lower<'_, '_> {
         let condition = self.yes_no(condition);
         let saved = self
             .no_calls
-            .replace("a call is not allowed in `… if … else …`: use `if`");
+            .replace("a call is not allowed in `… if … else …`; use an `if` statement instead");
         let was_dead = self.dead;
         self.dead = was_dead || condition.constant() == Some(false);
         let one = self.expr(yes, expected);

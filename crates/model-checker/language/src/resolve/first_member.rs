@@ -31,7 +31,7 @@ impl Lower<'_, '_> {
         let Type::Queue(member, _) = found.ty.known()?.clone() else {
             self.report
                 .error(&queue.span, "only a queue has a first member")
-                .help("`any p in s` chooses a member of a set");
+                .help("to pick an arbitrary member of a set, write `any p in s`");
             return None;
         };
         Some(found.narrowed(PathStep::Field(0), Part::Member, *member))
@@ -42,7 +42,8 @@ impl Lower<'_, '_> {
         // Where calls cannot be hoisted, the expression is evaluated conditionally or repeatedly.
         if self.no_calls.is_some() || self.context == Context::Property {
             self.report
-                .error(&expr.span, "only `first of q` has fields in this position")
+                .error(&expr.span, "a field of this member cannot be read here; only `(first of q).field` is \
+                     allowed")
                 .help("assign the member to a variable on an earlier line, or test the field after `where`");
             return None;
         }

@@ -27,12 +27,13 @@ pub(super) fn too_many(env: &Env<'_>, report: &mut Diagnostics) {
 
 fn too_many_with(declared: &VariableEnv, report: &mut Diagnostics) {
     let title = format!(
-        "with {} there are more than {MAX_INITIAL_STATES} initial states",
+        "{} gives the model more than {MAX_INITIAL_STATES} initial states",
         quoted(&declared.name)
     );
     report
         .error(&declared.span, title)
-        .note("each is explored; every server and every client has its own variables")
+        .note("Fencepost explores every combination of initial values, and each server and each \
+             client has its own copy of its variables")
         .help("use `= any` on fewer variables, or give them fewer values");
 }
 

@@ -515,7 +515,7 @@ impl<'a, 'p> Lower<'a, 'p> {
             || self.declared_variable(&name.node).is_some()
             || self.named.contains_key(&name.node);
         if taken {
-            let title = format!("{} shadows a variable", quoted(&name.node));
+            let title = format!("{} is already the name of a variable", quoted(&name.node));
             self.report
                 .error(&name.span, title)
                 .help("choose a different name");
@@ -606,7 +606,7 @@ impl<'a, 'p> Lower<'a, 'p> {
                 None => {
                     let title = format!("there is no label {}", quoted(&goto.name.node));
                     self.report
-                        .unknown(&goto.name, title, "labels that it can go to:", &names);
+                        .unknown(&goto.name, title, "available labels:", &names);
                 }
             }
         }

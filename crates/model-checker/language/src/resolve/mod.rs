@@ -115,9 +115,9 @@ fn resolve_once(
     let mut program = lower_all(&mut env, &mut report);
     report.reject_omission();
     if let Some(rule) = program.ambiguous_pause_gap() {
-        let title = "a gap is not supported in a rule that pauses the same thread as another";
+        let title = "this pause rule cannot have a `gap`, because another rule pauses the same thread";
         let error = report.in_declaration(decl.adversary.pauses[rule].place, title);
-        error.help("give each client one rule");
+        error.help("let only one pause rule apply to each client");
     }
     clocks::check_names(decl, &program, &mut report);
     program.adversary.clocks = clocks::clocks(decl, &program, &mut report);
@@ -242,11 +242,11 @@ fn unused(env: &Env<'_>, report: &mut Diagnostics) {
             is_own.then(|| parameters().any(|own| own.name == parameter.name && is_used(own)))
         });
         if !is_used(parameter) && of_copies != Some(true) {
-            let title = format!("nothing uses the parameter {}", quoted(&parameter.name));
+            let title = format!("the parameter {} is never used", quoted(&parameter.name));
             report
                 .in_declaration(parameter.place, title)
                 .depends_on(Dependency::AllCode)
-                .help("use it in code, or leave it out");
+                .help("use the parameter in the code, or remove it");
         }
     }
     let texts = env
@@ -259,7 +259,7 @@ fn unused(env: &Env<'_>, report: &mut Diagnostics) {
         for (name, procedure) in &text.procedures {
             let key = (text.source, (*name).to_string());
             if !env.used_procedures.contains(&key) {
-                let title = format!("nothing uses the procedure {}", quoted(name));
+                let title = format!("the procedure {} is never called", quoted(name));
                 report
                     .error(&procedure.name.span, title)
                     .depends_on(Dependency::AllCode);

@@ -66,12 +66,13 @@ fn has_stepless_cycle(
                     let first = places.filter(|at| !code.spans[*at].is_empty()).max();
                     if !found && let Some(first) = first {
                         let error = report
-                            .error(&code.spans[first], "a loop without a step")
-                            .note("it would loop for ever within one step");
+                            .error(&code.spans[first], "this loop can repeat without ending the step")
+                            .note("a step runs atomically, so the loop could run forever while \
+                                 nothing else happens");
                         if is_thread {
-                            error.help("put a label, `wait 1` or `continue` into it");
+                            error.help("put a label, `wait 1` or `continue` into the loop");
                         } else {
-                            error.help("`repeat` and `for each` always terminate");
+                            error.help("use `repeat` or `for each`, which always terminate");
                         }
                     }
                     found = true;
@@ -115,17 +116,17 @@ fn calls(code: &Code, services: &TiSlice<ServiceId, Service>, report: &mut Diagn
                 };
                 let (one, two) = (name(call), name(other));
                 let error = report
-                    .error(&code.spans[at], "two waiting calls in one step")
-                    .label(format!("{two}, which may follow {one} in the same step"));
+                    .error(&code.spans[at], "this step waits for the responses to two calls")
+                    .label(format!("{two} can follow {one} in the same step"));
                 // Unrolled iterations share a span.
                 let error = if code.spans[at] == code.spans[first] {
                     error
                 } else {
-                    error.beside(&code.spans[first], format!("{one} is the first"))
+                    error.beside(&code.spans[first], format!("{one} is the first call"))
                 };
                 error
-                    .note("a thread waits for one answer in each step")
-                    .help("put a label before the second, or `wait 1` between them");
+                    .note("a step runs atomically, so it can wait for at most one call")
+                    .help("put a label before the second call, or `wait 1` between the calls");
             }
         }
     }

@@ -23,8 +23,9 @@ impl Lower<'_, '_> {
         let found = self.place_to_read(expr)?;
         if found.is_copy {
             self.report
-                .error(&expr.span, "this is part of a copy of the member, and can only be read")
-                .help("assign the member to a variable; to change it, `remove` it and `push` the changed copy");
+                .error(&expr.span, "this is part of a copy of a member, so it can only be read")
+                .help("assign the member to a variable first; to change the member, `remove` it \
+                     and `push` the changed copy");
             return None;
         }
         Some(found)
@@ -57,7 +58,8 @@ impl Lower<'_, '_> {
         if self.is_in_shared_grant(&found) {
             self.report
                 .error(&expr.span, "a shared grant cannot be assigned")
-                .help("write `push caller to readers` or `remove caller from readers`");
+                .help("to add or remove a holder, write for example `push caller to readers` or \
+                     `remove caller from readers`");
             return None;
         }
         Some(found)
@@ -154,8 +156,8 @@ impl Lower<'_, '_> {
         match self.lookup(name) {
             Some(Symbol::Variable(base)) if self.is_always_none(base) => {
                 self.report
-                    .error(&expr.span, format!("{} is always none", quoted(name)))
-                    .help("assign it a value, or declare it under `state`");
+                    .error(&expr.span, format!("{} is always `none`", quoted(name)))
+                    .help("assign another value to the variable, or declare it under `state`");
                 None
             }
             Some(Symbol::Variable(base)) => {
@@ -221,9 +223,10 @@ impl Lower<'_, '_> {
             None => error.nearest(name, &names),
         };
         if !words.is_empty() {
-            error.note(format!("it can be {}", listed(&words, "or")))
+            error.note(format!("the possible values are {}", listed(&words, "or")))
         } else if is_word {
-            error.note("it is a word of a choice, and needs a declared variable of that type here")
+            error.note("this word is a value of a choice type, so it can only be used with a variable \
+                 that is declared with that type")
         } else {
             error
         }
@@ -235,7 +238,7 @@ impl Lower<'_, '_> {
             let name = self.written(&server);
             self.report
                 .error(&server, "this is a server, not a variable")
-                .help(format!("to call it, write `at {name}` after the call"));
+                .help(format!("to call this server, write `at {name}` after the call"));
             return None;
         }
         // The table is indexed explicitly here, so the implicit index of `to those where …` must not apply to it.
@@ -248,7 +251,7 @@ impl Lower<'_, '_> {
             return None;
         }
         let Type::Table(domain, member) = found.place.ty.clone() else {
-            let title = format!("this is {}, and has no index", type_name(&found.place.ty));
+            let title = format!("this is {}, which cannot be indexed", type_name(&found.place.ty));
             self.report
                 .error(&base.span, title)
                 .note("only variables declared with `per` can be indexed");
@@ -310,7 +313,7 @@ impl Lower<'_, '_> {
             return None;
         }
         let Type::Record(fields) = &found.place.ty else {
-            let title = format!("this is {}, and has no fields", type_name(&found.place.ty));
+            let title = format!("this is {}, which does not have fields", type_name(&found.place.ty));
             self.report.error(&base.span, title);
             return None;
         };
@@ -319,10 +322,10 @@ impl Lower<'_, '_> {
             self.report
                 .error(
                     &field.span,
-                    format!("the record has no field {}", quoted(&field.node)),
+                    format!("the record does not have a field {}", quoted(&field.node)),
                 )
                 .nearest(&field.node, &names)
-                .note(format!("it has {}", listed(&names, "and")));
+                .note(format!("available fields: {}", listed(&names, "and")));
             return None;
         };
         let ty = fields[index].1.clone();
@@ -341,10 +344,10 @@ impl Lower<'_, '_> {
             self.report
                 .error(
                     &(base.span.start..field.span.end),
-                    "a service's variables are private",
+                    "a service's variables cannot be accessed from outside the service",
                 )
-                .note("they can only be observed through calls")
-                .help("let an operation return it");
+                .note("other code can only call the service's operations")
+                .help("add an operation to the service that returns the value");
         } else if operations.contains(&field.node.as_str()) {
             let span = base.span.start..field.span.end;
             self.report
@@ -354,13 +357,13 @@ impl Lower<'_, '_> {
                 .error(
                     &field.span,
                     format!(
-                        "the service {} has no operation {}",
+                        "the service {} does not have an operation {}",
                         quoted(self.env.services[service].name),
                         quoted(&field.node)
                     ),
                 )
                 .nearest(&field.node, &operations)
-                .note(format!("it has {}", listed(&operations, "and")));
+                .note(format!("available operations: {}", listed(&operations, "and")));
         }
     }
 
@@ -428,7 +431,8 @@ impl Lower<'_, '_> {
     /// The expression that reads a resolved place.
     pub(super) fn load(&mut self, expr: &SpannedExpr, found: ResolvedPlace) -> Typed {
         if matches!(found.place.ty, Type::Table(..)) && self.is_in_shared_grant(&found) {
-            self.report.error(&expr.span, "a shared grant has no single holder").help("test it as a set: `caller in readers`, `readers is empty`, `length of readers`");
+            self.report.error(&expr.span, "a shared grant can have several holders, so it cannot be used as one value").help("test it as you would test a set, as in `caller in readers`, \
+                     `readers is empty` or `length of readers`");
             return Typed::unknown();
         }
         self.reads(&found);

@@ -325,7 +325,8 @@ impl ProgramBuilder<'_, '_, '_> {
             let title = format!("{} does not always return a value", quoted(&name.node));
             self.report
                 .error(&name.span, title)
-                .label("some path ends without `return`, which is a plain yes")
+                .label("the operation can reach its end without `return`, and then responds \
+                     without a value")
                 .help("end that path with `return …`, `refuse` or `no answer`");
         }
         let plain = code
@@ -336,8 +337,9 @@ impl ProgramBuilder<'_, '_, '_> {
         if let Some((_, span)) = plain {
             self.report.error(
                 span,
-                "the operation returns a plain yes here, but values elsewhere",
-            );
+                "the operation returns without a value here, but returns values elsewhere",
+            ).help("return the same number of values everywhere, or write `refuse` to reject the \
+                 request");
         }
     }
 
@@ -464,7 +466,7 @@ impl ProgramBuilder<'_, '_, '_> {
             self.report
                 .error(&name.span, title)
                 .note("`crash` and `restart` are enabled in `[adversary]` and need no declaration")
-                .help("give this one another name, such as `fault forget`");
+                .help("give this fault another name, such as `fault forget`");
         }
         let mut head = (Vec::new(), Expr::Value(crate::program::Literal::None), 0);
         let full = format!("{}: fault {}", built.name, name.node);
@@ -523,8 +525,8 @@ impl ProgramBuilder<'_, '_, '_> {
         if let Some(second) = all.nth(1) {
             self.report.source = Some(source);
             self.report
-                .error(&second.span, "there are two `on restart`")
-                .help("merge them into one");
+                .error(&second.span, "`on restart` is declared twice")
+                .help("merge the two blocks into one");
         }
     }
 
@@ -605,7 +607,7 @@ impl ProgramBuilder<'_, '_, '_> {
             return;
         };
         if handlers.iter().any(|other| other.notice == notice) {
-            let title = format!("there are two handlers of {}", quoted(&name.node));
+            let title = format!("there are two handlers for the notice {}", quoted(&name.node));
             self.report.error(&name.span, title);
         }
         handlers.push(Handler {
@@ -667,9 +669,10 @@ fn check_delays(
             report
                 .error(
                     span,
-                    format!("notices from `{name}` require a bounded delay"),
+                    format!("`{name}` sends notifications, so its message delay must have a limit"),
                 )
-                .note("notices have the service's message delay, which is unbounded")
+                .note("a notification has the message delay of its service, and this service's \
+                     delay is unlimited")
                 .help(add_delay(name, "and for example", "delay = [1, 3]"));
         }
         let (call, sent) = match line {
@@ -691,14 +694,15 @@ fn check_delays(
                     span,
                     format!("{full} can block, but a handler must finish in one step"),
                 )
-                .help("let a thread call it");
+                .help("call the operation from a thread instead");
         } else if sent && !has_delay {
             report
                 .error(
                     span,
-                    format!("{full} can block, so it cannot be sent on the instant network"),
+                    format!("{full} can block, so `send` cannot be used with it while messages \
+                         arrive instantly"),
                 )
-                .note("this requires a message delay")
+                .note("give the service a message delay")
                 .help(help);
         }
     }
@@ -722,10 +726,11 @@ fn sends_at_restart(
             report
                 .error(
                     span,
-                    format!("`on restart` sends to `{name}`, which has a delay"),
+                    format!("`on restart` cannot send to `{name}`, because that service has a \
+                         message delay"),
                 )
-                .note("a restart handler takes no time")
-                .help("let a thread send it in its first step");
+                .note("`on restart` runs instantly, so it cannot do anything that takes time")
+                .help("send the request in the first step of a thread instead");
         }
     }
 }
@@ -778,10 +783,11 @@ impl Lower<'_, '_> {
     pub(super) fn guard_condition(&mut self, condition: &ast::SpannedExpr) -> Expr {
         let typed = self.yes_no(condition);
         if !typed.expr.is_deterministic() {
-            let title = "a guard cannot use `any` or `fresh id`";
+            let title = "the condition of `when` or `wait until` cannot use `any` or `fresh id`";
             self.report
                 .error(&condition.span, title)
-                .help("bind it, as in `for any client c, when …`, or choose in the body");
+                .help("name the value before the condition, as in `for any client c, when …`, or \
+                     choose it in a statement");
         }
         typed.expr
     }
@@ -846,13 +852,13 @@ impl Lower<'_, '_> {
         let domain = as_domain(ty);
         if domain.is_none() {
             let title = format!(
-                "`for any` cannot range over this collection ({} each)",
+                "`for any` cannot be used with this collection, because each member is {}",
                 type_name(ty)
             );
             self.report
                 .error(&of.span, title)
-                .note("it ranges over clients, servers, numbers and choices")
-                .help("pick a member in the body: `any p in … where …`");
+                .note("`for any` only works with clients, servers, numbers and choices")
+                .help("pick a member in the body of the rule instead: `any p in … where …`");
         }
         domain
     }
@@ -867,7 +873,7 @@ impl Lower<'_, '_> {
             && !self.report.quiet
         {
             self.report
-                .error(&name.span, "this notice carries no value")
+                .error(&name.span, "this notification does not carry a value")
                 .help("leave out `with …`");
         }
         let local = self.temporary(&name.node, known.flatten());

@@ -107,7 +107,8 @@ impl<'p> Resolver<'_, 'p> {
                         &collection.span,
                         "`for-each` needs a range that does not change",
                     )
-                    .help("range over all values, and test membership in `whenever`");
+                    .help("let `for-each` go over all possible values, and test in `whenever` \
+                         whether the value is in the collection");
                 return None;
             }
         };
@@ -258,7 +259,8 @@ impl Lower<'_, '_> {
         };
         let saved = self
             .no_calls
-            .replace("an `assert` cannot call an operation; assign the reply to a variable first");
+            .replace("an `assert` cannot call an operation; assign the result of the call to a \
+                 variable first");
         let expr = self.yes_no(condition).expr;
         self.no_calls = saved;
         if !expr.is_deterministic() {
@@ -267,7 +269,7 @@ impl Lower<'_, '_> {
                     &condition.span,
                     "an `assert` cannot use `any` or `fresh id`",
                 )
-                .help("use `all` or `some`");
+                .help("to test several values, use `all` or `some`");
         }
         // An assertion is a branch whose two outcomes continue at the same instruction. Its source and span identify it.
         let next = self.emit.mark();

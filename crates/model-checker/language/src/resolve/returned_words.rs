@@ -221,7 +221,8 @@ impl Lower<'_, '_> {
         match as_name(value) {
             Some(name) if choice.is_none() && self.lookup(name).is_none() => {
                 self.unknown_name(name, value, None).note(format!(
-                    "to return it as a word, return a second word too, or let a caller test `is {name}`"
+                    "if you mean to return this word itself, the operation must also return \
+                     another word, or a caller must test `is {name}`"
                 ));
                 Typed::unknown()
             }

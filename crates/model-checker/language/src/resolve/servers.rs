@@ -54,7 +54,8 @@ impl Lower<'_, '_> {
         let help = format!("name a server by a constant, as in `{name}[1]`");
         match self.context.kind() {
             Some(_) => format!(
-                "{help}; for each client's own, write `{name}[home]` with `copies = [{{ name = \"A\", home = 1 }}, …]`"
+                "{help}; to give each client its own server, write `{name}[home]` and set \
+                 `copies = [{{ name = \"A\", home = 1 }}, …]`"
             ),
             None => help,
         }

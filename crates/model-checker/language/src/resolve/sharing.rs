@@ -25,7 +25,8 @@ pub(super) fn permits(
     };
     if permits.is_none() && excluding.is_none() {
         report
-            .error(&field.ty.span, "this shared grant excludes nobody")
+            .error(&field.ty.span, "this shared grant needs `at most` or `excluding`, or it would never make a \
+                 client wait")
             .help(Help::replace(
                 "write `{}` for a semaphore, or `{}` for a read lock",
                 &["shared grant at most 2", "shared grant excluding writer"],
@@ -37,9 +38,9 @@ pub(super) fn permits(
             report
                 .error(
                     &expr.span,
-                    format!("a shared grant cannot have {number} permits"),
+                    format!("a shared grant cannot be limited to {number} holders"),
                 )
-                .help("use at least 1");
+                .help("the number after `at most` must be at least 1");
         }
         usize::try_from(number).ok()
     });
@@ -70,18 +71,20 @@ pub(super) fn exclusions(env: &mut Env<'_>, service: usize, report: &mut Diagnos
         if own == other {
             report
                 .error(&name.span, "a shared grant cannot exclude itself")
-                .help("an exclusive lock has the type `grant`");
+                .help("for a lock with only one holder, use the type `grant`");
         } else if env.sharing.excluded.get(&other) == Some(&own) {
             report
                 .error(&name.span, format!("{both} already exclude each other"))
-                .help("keep `excluding` on the one that is used for reading, and give the other `at most`");
+                .help("keep `excluding` on the lock that is used for reading, and give the other \
+                     lock `at most`");
         } else if indices(env, service, &field.name.node) != indices(env, service, &name.node) {
             report
                 .error(&name.span, format!("{both} have different `per` clauses"))
                 .help("give both the same `per` clause");
         } else if is_agreed(own) != is_agreed(other) {
             report
-                .error(&name.span, format!("only one of {both} is kept per server"))
+                .error(&name.span, format!("one of {both} is stored on each server, but the other is shared by all \
+                         servers"))
                 .help("declare both under `state`, or both under `shared`");
         } else {
             let pairs = own.onwards().zip(other.onwards());

@@ -62,7 +62,7 @@ impl Lower<'_, '_> {
                 let names = self.own_threads();
                 let error = self
                     .report
-                    .error(&of.span, "`is stopped` requires a thread of this client");
+                    .error(&of.span, "`is stopped` can only be used with a thread of this client");
                 if let ast::Expr::Name(name) = &of.node {
                     error.nearest(name, &names);
                 }
@@ -78,7 +78,7 @@ impl Lower<'_, '_> {
         };
         let Some(position) = position else {
             if let Ty::Is(ty) = &choice.ty {
-                let title = format!("the answer is {}, and never `{word}`", type_name(ty));
+                let title = format!("the call returns {}, and never `{word}`", type_name(ty));
                 self.report.error(span, title);
             }
             return Typed::unknown();
@@ -94,8 +94,8 @@ impl Lower<'_, '_> {
     fn is_up(&mut self, of: &SpannedExpr, word: &Spanned<StateWord>) -> Typed {
         let Some(service) = self.context.service() else {
             self.report
-                .error(&word.span, "a client does not see whether a server is up")
-                .help("call it: a server that is down does not answer");
+                .error(&word.span, "a client cannot test whether a server is up")
+                .help("call the server instead: a server that is down does not respond");
             return Typed::unknown();
         };
         let Some(server) = self.expected(of, &Type::Server(to_id(service))) else {
@@ -120,7 +120,7 @@ impl Lower<'_, '_> {
             StateWord::Running => negated(stopped),
             _ => {
                 self.report
-                    .error(&word.span, "a thread is `running` or `stopped`");
+                    .error(&word.span, "a thread can only be tested with `is running` or `is stopped`");
                 Typed::unknown()
             }
         }

@@ -84,7 +84,7 @@ impl Lower<'_, '_> {
             Stmt::Effect { .. } | Stmt::Notify { .. } if self.env.has_only_actions() => {
                 self.report
                     .error(span, "the model has no clients")
-                    .label("effects and notices belong to a client")
+                    .label("`effect` and `notify` need a client")
                     .help("record the event in a variable, or add a `[client.NAME]` table");
             }
             Stmt::Label { name, body } => self.label(name, body),
@@ -162,12 +162,12 @@ impl Lower<'_, '_> {
     fn only_in(&mut self, is_here: bool, what: &str, belongs: &str, span: &Span) -> bool {
         if !is_here {
             let title = match what {
-                "label" => format!("a label belongs to {belongs}"),
-                _ => format!("`{what}` belongs to {belongs}"),
+                "label" => format!("a label can only be used in {belongs}"),
+                _ => format!("`{what}` can only be used in {belongs}"),
             };
             let error = self.report.error(span, title);
             if what == "return" && self.context.kind().is_some() {
-                error.help("a thread continues with `continue` or `go to`, and ends with `stop`");
+                error.help("in a thread, use `continue` or `go to` to jump, and `stop` to end the thread");
             }
         }
         is_here
@@ -200,7 +200,7 @@ impl Lower<'_, '_> {
         }
         let labels = &self.labels[self.label_scope].known;
         if let Some((_, other)) = labels.get(&name.node).cloned() {
-            let title = format!("there are two labels {}", quoted(&name.node));
+            let title = format!("there are two labels named {}", quoted(&name.node));
             self.report
                 .error(&name.span, title)
                 .beside(&other, "first defined here");
@@ -237,7 +237,7 @@ impl Lower<'_, '_> {
         }
         let [target] = targets else {
             self.report
-                .error(&value.span, "only a call can assign several values");
+                .error(&value.span, "only the results of a call can be assigned to several variables");
             return;
         };
         let Some(found) = self.target(target) else {
@@ -255,16 +255,16 @@ impl Lower<'_, '_> {
             }
             Some(Type::Data(_)) => {
                 self.report
-                    .error(&target.span, "`data` is read and written, not assigned")
-                    .help("`write d` replaces it");
+                    .error(&target.span, "a `data` variable cannot be assigned")
+                    .help("to change a `data` variable `d`, use the statement `write d`");
                 return;
             }
             Some(Type::Timer(_))
                 if !matches!(value.node, Ast::Name(_) | Ast::Index(..) | Ast::Field(..)) =>
             {
                 self.report
-                    .error(&value.span, "a timer is started, or copied from another")
-                    .help("`start t for 3`");
+                    .error(&value.span, "only another timer can be assigned to a timer")
+                    .help("to start a timer `t`, write for example `start t for 3`");
                 return;
             }
             _ => {}
@@ -309,7 +309,7 @@ impl Lower<'_, '_> {
                 let (words, name) = (type_name(ty), self.written(&target.span));
                 let error = self.report.error(
                     &target.span,
-                    format!("this is {words}, and only a counter can be raised"),
+                    format!("this is {words}, but `raise` needs a counter"),
                 );
                 if let Type::Number { .. } = ty {
                     error.help(Help::write(&format!("{name} = {name} + 1")));
@@ -347,8 +347,8 @@ impl Lower<'_, '_> {
         if found.is_none() {
             let names = self.own_threads();
             let names: Vec<_> = names.iter().map(String::as_str).collect();
-            let title = format!("the client has no thread {}", quoted(&name.node));
-            self.report.unknown(name, title, "it has", &names);
+            let title = format!("the client does not have a thread {}", quoted(&name.node));
+            self.report.unknown(name, title, "available threads:", &names);
         }
         found
     }
@@ -364,7 +364,7 @@ impl Lower<'_, '_> {
             && own == thread
         {
             self.report
-                .error(span, "a thread cannot start itself: it runs already");
+                .error(span, "a thread cannot start itself, because it is already running");
             return;
         }
         self.emit

@@ -68,9 +68,10 @@ impl Lower<'_, '_> {
         tabulated.or_else(|| {
             let error = NotConstant::new(
                 &expr.span,
-                "`min`, `max` and `round-down` take numbers or durations, with at most one variable between them",
+                "the arguments of `min`, `max` and `round-down` must be numbers or durations, \
+                 and can contain at most one variable",
             );
-            let error = error.help("otherwise write `a if a < b else b`");
+            let error = error.help("to get the smaller of two variables, write `a if a < b else b`");
             is_function.then(|| self.reject_if_reachable(error))
         })
     }
@@ -118,7 +119,7 @@ impl Lower<'_, '_> {
                 return Some(Typed::unknown());
             }
             ref ty => {
-                let title = "this has to be a duration, or a number that is never none";
+                let title = "this must be a duration, or a number that cannot be `none`";
                 let error = NotConstant::new(&load.span, title);
                 let number = ty.known().filter(|ty| matches!(ty, Type::Number { .. }));
                 Err(match number.and_then(types::how_to_avoid_none) {
@@ -218,10 +219,12 @@ impl Lower<'_, '_> {
         let (span, name) = (&function.expr.span, quoted(function.variable));
         if inputs.clone().count() > MAX_DURATIONS.into() {
             let title = format!(
-                "{name} can have more than {MAX_DURATIONS} values, too many for this arithmetic"
+                "{name} can have more than {MAX_DURATIONS} values, which is too many for this \
+                 arithmetic"
             );
             return Err(NotConstant::new(span, title)
-                .help("cap it with `min(…, limit)`, or declare a smaller range under `state`"));
+                .help("limit the value with `min(…, limit)`, or declare a smaller range under \
+                     `state`"));
         }
         let (mut cases, mut ty) = (Vec::new(), None);
         for at in inputs {
@@ -240,7 +243,8 @@ impl Lower<'_, '_> {
                 let result = constant::as_number(function.expr, &value);
                 let result = result.map_err(|it| {
                     it.help(format!(
-                        "that is its value if {name} is {at}; ticks are never rounded"
+                        "the expression has this value when {name} is {at}, and Fencepost never \
+                         rounds ticks"
                     ))
                 })?;
                 self.constant_number(result, span)

@@ -73,13 +73,13 @@ fn rules_can_have_unique_names() {
 #[test]
 fn a_local_that_is_always_none_is_rejected_where_a_value_is_needed() {
     for (statement, title) in [
-        ("raise x", "`x` is always none"),
-        ("start x for 2", "`x` is always none"),
-        ("hold while x", "`x` is always none"),
-        ("push 1 to x", "`x` is always none"),
-        ("effect e for x.key", "`x` is always none"),
+        ("raise x", "`x` is always `none`"),
+        ("start x for 2", "`x` is always `none`"),
+        ("hold while x", "`x` is always `none`"),
+        ("push 1 to x", "`x` is always `none`"),
+        ("effect e for x.key", "`x` is always `none`"),
         ("wait x", "this is none, not a number"),
-        ("hold with x", "this is none, and a token is a counter"),
+        ("hold with x", "this is none, but a fencing token must be a counter"),
         ("serve x", "this is none, not a snapshot"),
     ] {
         let client = format!("x = none\ns.op\n{statement}");
@@ -708,14 +708,14 @@ fn only_finite_types_allow_any_initial_value() {
         ))
     };
     for (declared, wrong) in [
-        ("id", "an id cannot begin with any value"),
-        ("timer", "a timer cannot begin with any value"),
+        ("id", "an id cannot have the initial value `any`"),
+        ("timer", "a timer cannot have the initial value `any`"),
         (
             "counter per client",
-            "a counter cannot begin with any value",
+            "a counter cannot have the initial value `any`",
         ),
-        ("grant", "a grant cannot begin with any value"),
-        ("0..255", "any of 256 values exceeds the limit"),
+        ("grant", "a grant cannot have the initial value `any`"),
+        ("0..255", "would choose among 256 values, which is too many"),
     ] {
         let found = with(declared);
         assert!(found.contains(wrong), "{declared}: {found}");
@@ -725,7 +725,7 @@ fn only_finite_types_allow_any_initial_value() {
         "state\n  a: yes/no per 0..15 = any\n  b: client = any\noperation x\n  refuse if a[0] and b is caller\n",
     );
     assert!(
-        many.contains("with `b` there are more than 65536 initial states"),
+        many.contains("`b` gives the model more than 65536 initial states"),
         "{many}"
     );
 }

@@ -148,10 +148,10 @@ fn excess(stamps: &Stamps) -> Option<(String, &'static str)> {
     let longest = 4 * crate::program::timing::MAX_DURATION;
     let mut thresholds = stamps.thresholds.iter();
     if stamps.thresholds.len() > LIMIT {
-        let problem = format!("instants are compared at more than {LIMIT} different distances");
-        Some((problem, "add constant durations to instants, not variables"))
+        let problem = format!("the code compares instants with more than {LIMIT} different durations between them");
+        Some((problem, "add only constant durations to instants, and not variables"))
     } else if thresholds.any(|it| !(-longest..=longest).contains(it)) {
-        let problem = "instants are compared at a distance of more than 4 years";
+        let problem = "the code compares instants with more than 4 years between them";
         Some((problem.to_string(), "use shorter durations"))
     } else if stamps.settings.len() > LIMIT {
         let problem = format!("the clocks that are compared can jump in more than {LIMIT} ways");
@@ -193,9 +193,10 @@ fn report_endless(
     let (code, span) = cause.map_or((fallback, 0..0), |it| (it.0, it.2.clone()));
     report.source = Some(program.codes[code].source);
     report
-        .error(&span, "an instant that is moved again and again is not supported in a timed model")
-        .label(format!("this can be a reading of the clock plus more than {LIMIT} different durations"))
-        .help("compute it from the clock each time, as in `due = now + period`; or check in ticks, without `time.step`");
+        .error(&span, "adding to the same instant again and again is not supported in a timed model")
+        .label(format!("this can be a clock reading plus any of more than {LIMIT} different durations"))
+        .help("compute the instant from the clock each time, as in `due = now + period`; or \
+             remove `time.step` to check the model in ticks");
 }
 
 /// The settings of the clocks that the selected code reads.

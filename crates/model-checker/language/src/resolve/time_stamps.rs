@@ -27,8 +27,9 @@ impl Lower<'_, '_> {
         if self.is_timed() && contains_instant(ty) {
             self.unsupported(
                 span,
-                "comparing instants in collections, records or replies",
-                "keep them in a table such as `instant per client`, and compare two at a time",
+                "comparing instants in collections, records or responses",
+                "keep the instants in a table such as `instant per client`, and compare two at a \
+                 time",
             );
         }
     }
@@ -88,8 +89,9 @@ impl Lower<'_, '_> {
             Expr::Value(Literal::Number(_)) if clocks::max_backward_jump(self.env.decl) > 0 => self
                 .unsupported(
                     &of.span,
-                    "comparing `left of` where clocks jump back",
-                    "store the end as an instant, `end = now + ttl`, and compare that with `now`",
+                    "comparing `left of` while clocks can jump back",
+                    "store the expiry time as an instant, as in `end = now + ttl`, and compare \
+                     that instant with `now`",
                 ),
             Expr::Value(_) => typed,
             _ => self.unsupported(
@@ -104,8 +106,9 @@ impl Lower<'_, '_> {
     pub(super) fn misplaced_remainder(&mut self, span: &Span) -> Typed {
         self.unsupported(
             span,
-            "`left of` as a value",
-            "compare it with a constant, write it after `start t for`, `wait` or `within`, or store the end as an instant",
+            "using `left of` as a value",
+            "compare it with a constant, write it after `start t for`, `wait` or `within`, or \
+             store the expiry time as an instant",
         )
     }
 }

@@ -61,7 +61,7 @@ pub(super) fn number_in_range(value: i64, span: &Span, report: &mut Diagnostics)
         return Some(value);
     }
     let error = report.error(span, format!("{value} is too large"));
-    error.note("numbers go from -30000 to 30000");
+    error.note("a number must be between -30000 and 30000");
     None
 }
 
@@ -115,7 +115,7 @@ pub(super) fn type_of(
             if low > high {
                 report
                     .error(&ty.span, format!("{low}..{high} is an empty range"))
-                    .help("the lower bound comes first");
+                    .help("write the lower bound first");
                 return None;
             }
             Some(number(low, high))
@@ -130,7 +130,7 @@ pub(super) fn type_of(
         TypeExpr::Client if env.has_only_actions() => {
             report
                 .error(&ty.span, "the model has no clients")
-                .help("number the processes, as in `1..3`, or add a `[client.NAME]` table");
+                .help("use numbers for the processes, as in `1..3`, or add a `[client.NAME]` table");
             None
         }
         TypeExpr::Client => Some(Type::Client),
@@ -159,7 +159,7 @@ pub(super) fn type_of(
                     &ty.span,
                     "only a variable of a service can be a shared grant",
                 )
-                .help("declare it under `state`");
+                .help("declare it under `state` in a service");
             None
         }
         TypeExpr::Data => Some(Type::Data(DataId(0))),
@@ -229,8 +229,8 @@ fn at_most(
 ) -> Option<u8> {
     let Some(max) = max else {
         report
-            .error(&ty.span, format!("this {what} has no bound"))
-            .help(format!("give its capacity: `{what} of … at most 3`"));
+            .error(&ty.span, format!("this {what} needs a maximum size"))
+            .help(format!("add `at most`, as in `{what} of … at most 3`"));
         return None;
     };
     let number = constant_number(env, owner, max, report)?;
@@ -239,8 +239,8 @@ fn at_most(
         .filter(|bound| (1..=64).contains(bound));
     if bound.is_none() {
         report
-            .error(&max.span, format!("a {what} holds at most 64"))
-            .label("has to be from 1 to 64");
+            .error(&max.span, format!("the maximum size of this {what} is out of range"))
+            .label("must be from 1 to 64");
     }
     bound
 }
@@ -265,7 +265,8 @@ fn record(
             "yes/no", "client", "server", "id", "counter", "timer", "instant", "grant", "data",
         ];
         error
-            .note(format!("types are {}, numbers as `0..9`, choices as `waiting or done`, queues, sets and records", listed(known, "and")))
+            .note(format!("the types are {}, ranges of numbers such as `0..9`, choices such as \
+                     `waiting or done`, queues, sets and records", listed(known, "and")))
             .nearest(word, known);
         return None;
     };
@@ -289,12 +290,13 @@ fn record(
         {
             report
                 .error(&field.ty.span, format!("{} contains itself", quoted(inner)))
-                .note("or more than 5 records are nested directly, which is the limit");
+                .note("this error also appears if more than 5 records are nested directly inside \
+                     each other");
             return None;
         }
         let field_type = type_of(env, owner, &field.ty, &nested, report)?;
         if let Type::Grant(_) | Type::Data(_) = field_type {
-            report.error(&field.ty.span, "grants and data cannot be record fields");
+            report.error(&field.ty.span, "a field of a record cannot have the type `grant` or `data`");
             return None;
         }
         values += size::values(env, &field_type);
@@ -306,7 +308,8 @@ fn record(
     Some(Type::Record(resolved))
 }
 
-const BOUNDED: &str = "allowed are `client`, `server`, numbers as `0..3`, choices and `yes/no`";
+const BOUNDED: &str = "the allowed types are `client`, `server`, ranges of numbers such as `0..3`, choices and \
+     `yes/no`";
 
 /// The values of a type that can be enumerated, and the type itself.
 pub(super) fn domain(
@@ -317,7 +320,7 @@ pub(super) fn domain(
 ) -> Option<(Domain, Type)> {
     let member = type_of(env, owner, ty, "", report)?;
     let Some(domain) = as_domain(&member) else {
-        let title = format!("{} cannot be enumerated", type_name(&member));
+        let title = format!("{} cannot be used here, because Fencepost cannot list all its possible values", type_name(&member));
         report.error(&ty.span, title).note(BOUNDED);
         return None;
     };
@@ -362,7 +365,7 @@ pub(super) fn initial_value(
         (_, Type::Number { low, high, .. }) => {
             let value = constant_number(env, owner, expr, report)?;
             if !(*low..=*high).contains(&value) {
-                report.error(&expr.span, format!("{value} is not within {low}..{high}"));
+                report.error(&expr.span, format!("{value} is not in the range {low}..{high}"));
                 return None;
             }
             Some(Literal::Number(value))
@@ -406,19 +409,19 @@ const MAX_CHOICES: usize = 255;
 fn any(env: &Env<'_>, ty: &Type, span: &ast::Span, report: &mut Diagnostics) -> Option<Literal> {
     match initial_value_count(env, ty) {
         Some(1..=MAX_CHOICES) => return Some(Literal::Any),
-        Some(0) => report.error(span, format!("there is not {}", type_name(ty))),
+        Some(0) => report.error(span, format!("`= any` must choose {}, but the model does not have one", type_name(ty))),
         Some(values) => report
-            .error(span, format!("any of {values} values exceeds the limit"))
+            .error(span, format!("`= any` would choose among {values} values, which is too many"))
             .note(format!("the limit is {MAX_CHOICES}")),
         None => report
             .error(
                 span,
-                format!("{} cannot begin with any value", type_name(ty)),
+                format!("{} cannot have the initial value `any`", type_name(ty)),
             )
             .note(BOUNDED)
             .help(Help::new(
                 Change::Remove,
-                "leave out `{}`, and let code choose",
+                "leave out `{}`, and choose the value in the code",
                 &["= any"],
             )),
     };
@@ -458,7 +461,7 @@ pub(super) fn named_data(
     let error = report.error(
         &field.span,
         format!(
-            "{} is not a `data` field of that service",
+            "{} is not a `data` variable of that service",
             quoted(&field.node)
         ),
     );
@@ -491,7 +494,7 @@ fn named_field(
             None => {
                 let has = |service: &usize| env.fields(*service).any(|one| one.name == *field);
                 let service = (0..env.services.len()).find(has);
-                let error = report.error(&expr.span, "the service must be named");
+                let error = report.error(&expr.span, "this variable needs the name of its service");
                 if let Some(service) = service {
                     let service = env.services[service].name;
                     error.help(Help::write(&format!("{service}.{field}")));
@@ -536,15 +539,15 @@ pub(super) fn named_lock(
         .map(|one| &one.ty)?;
     for index in indices.into_iter().rev() {
         let Type::Table(Domain::Number(low, high), row) = ty else {
-            report.error(&index.span, "this lock is not indexed by numbers");
+            report.error(&index.span, "this lock is not a table that is indexed by numbers");
             return None;
         };
         let Some(offset) = (*low..=*high).position(|it| index.node == Expr::Number(it.into()))
         else {
-            let title = format!("expected a number from {low} to {high}, not a variable");
+            let title = format!("the index must be a number from {low} to {high}, and cannot be a variable");
             report
                 .error(&index.span, title)
-                .note("the lock must be known statically");
+                .note("Fencepost must know which lock is meant before the model runs");
             return None;
         };
         first = to_id(
@@ -569,11 +572,11 @@ pub(super) fn server_literal(
     let server = ServerId::try_from(number - 1).ok();
     let server = server.filter(|it| *it < service.servers);
     if server.is_none() {
-        let title = format!("{} has no server {number}", quoted(service.name));
+        let title = format!("{} does not have a server {number}", quoted(service.name));
         let servers = counted(service.servers, "server");
         report
             .error(span, title)
-            .note(format!("it has {servers}, numbered from 1"));
+            .note(format!("the service has {servers}, numbered from 1"));
     }
     server.map(Literal::Server)
 }

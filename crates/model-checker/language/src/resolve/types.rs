@@ -140,15 +140,18 @@ pub fn can_be_none(ty: &Type) -> bool {
 pub fn how_to_avoid_none(ty: &Type) -> Option<&'static str> {
     match ty {
         Type::Number { .. } | Type::Duration { .. } | Type::Choice { .. } => Some(
-            "if a call, `first` or `any` can give `none`, write `result = …` with an undeclared name, \
-             test `if result is none`, and then copy `result` to a declared variable",
+            "if a call, `first` or `any` can give `none`, assign it to an undeclared variable \
+             (`result = …`), test `if result is none`, and then copy `result` to the declared \
+             variable",
         ),
         Type::YesNo => Some(
-            "a failed call gives `no`; before `first` or `any`, test for a match, as in `if q is not empty`",
+            "a failed call gives `no`; before you use `first` or `any`, test that there is a \
+             match, as in `if q is not empty`",
         ),
         Type::Record(_) => Some(
-            "write `result = …` with an undeclared name; test `if call was refused or call timed out` after a call, \
-             and `if result in q` after `first` or `any`",
+            "assign the record to an undeclared variable (`result = …`); then test \
+             `if call was refused or call timed out` after a call, or `if result in q` after \
+             `first` or `any`",
         ),
         _ => None,
     }
@@ -199,7 +202,7 @@ pub(super) fn initial(ty: &Type) -> Literal {
 pub fn type_name(ty: &Type) -> String {
     match ty {
         _ if *ty == only_none() => "only none".to_string(),
-        Type::YesNo => "yes or no".to_string(),
+        Type::YesNo => "a `yes/no` value".to_string(),
         Type::Number { .. } => "a number".to_string(),
         Type::Duration { .. } => "a duration".to_string(),
         Type::Choice { words, .. } => format!("one of {}", listed(words, "or")),
@@ -209,10 +212,10 @@ pub fn type_name(ty: &Type) -> String {
         Type::Counter(_) => "a counter".to_string(),
         Type::Timer(_) => "a timer".to_string(),
         Type::Instant { .. } => "an instant".to_string(),
-        Type::Queue(member, _) => format!("a queue ({} each)", type_name(member)),
-        Type::Set(member, _) => format!("a set ({} each)", type_name(member)),
+        Type::Queue(member, _) => format!("a queue (each member is {})", type_name(member)),
+        Type::Set(member, _) => format!("a set (each member is {})", type_name(member)),
         Type::Record(_) => "a record".to_string(),
-        Type::Table(_, member) => format!("a table ({} each)", type_name(member)),
+        Type::Table(_, member) => format!("a table (each entry is {})", type_name(member)),
         Type::Grant(_) => "a grant".to_string(),
         Type::Data(_) => "data".to_string(),
         Type::Copy(_) => "a snapshot".to_string(),

@@ -53,11 +53,11 @@ pub(super) fn unread(env: &Env<'_>, report: &mut Diagnostics) {
     for (source, variable, declared) in declared(env) {
         if !env.read.contains(&variable) && !is_monitored(declared) {
             report.source = Some(source);
-            let title = format!("nothing reads {}", quoted(&declared.name));
+            let title = format!("{} is declared but never read", quoted(&declared.name));
             report
                 .error(&declared.span, title)
                 .depends_on(Dependency::AllCode)
-                .help("remove it or use it");
+                .help("remove the variable or use it");
         }
     }
 }
@@ -71,7 +71,7 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
     let error = report
         .error(&assigned.span, title)
         .depends_on(Dependency::AllCode)
-        .label("an undeclared name");
+        .label("this name is not declared, so it is a new local variable");
     let is_elsewhere = env.assigned.iter().any(|(other, known)| {
         known.source == assigned.source
             && matches!(other, Variable::Local(one, other) if one != code && other == name)
@@ -80,8 +80,9 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
         error.help(near);
     } else if is_elsewhere {
         error
-            .note("without a declaration each operation and each thread has its own")
-            .help(format!("declare {} under `state`", quoted(name)));
+            .note("each operation and each thread has its own local variables, even if they have \
+                 the same name")
+            .help(format!("to share the variable, declare {} under `state`", quoted(name)));
     } else if assigned.is_answer {
         error.help(Help::new(
             Change::Remove,
@@ -89,7 +90,7 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
             &[&format!("{name} =")],
         ));
     } else {
-        error.help("remove it or use it");
+        error.help("remove the assignment or use the variable");
     }
 }
 

@@ -87,4 +87,4 @@ pub fn not_whole(value: Fraction, is_quotient: bool) -> String {
 
 /// The fix for [`not_whole`].
 pub const NEVER_ROUNDED: &str =
-    "choose parameters that divide exactly: ticks and bounds are whole numbers";
+    "ticks and bounds must be whole numbers, so choose parameters that divide without a remainder";

@@ -34,7 +34,7 @@ pub fn client_name<'a>(field: &Field<'a>) -> Result<&'a str, SpecError> {
         Ok(name)
     } else {
         Err(field.must_be(&format!(
-            "a letter and up to {} letters, digits, `_` or `-`",
+            "a letter followed by up to {} letters, digits, `_` or `-`",
             MAX_NAME_LEN - 1
         )))
     }

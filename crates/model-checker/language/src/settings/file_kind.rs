@@ -17,7 +17,7 @@ const MODEL_TABLES: [&str; 4] = ["lock", "service", "resource", "adversary"];
 pub fn no_schedule(document: &Node) -> Result<(), SpecError> {
     match (document.entry(SCHEDULE_KEY), model_table(document)) {
         (Some(entry), None) => Err(wrong_kind(entry, ["schedule", "model"])
-            .help([format!("execute it: fencepost run {}", file(entry))])),
+            .help([format!("to run this schedule, use: fencepost run {}", file(entry))])),
         _ => Ok(()),
     }
 }
@@ -29,7 +29,7 @@ pub fn no_schedule(document: &Node) -> Result<(), SpecError> {
 pub fn no_model(document: &Node) -> Result<(), SpecError> {
     match (document.entry(SCHEDULE_KEY), model_table(document)) {
         (None, Some(entry)) => Err(wrong_kind(entry, ["model", "schedule"]).help([format!(
-            "explore every schedule of it: fencepost check {}",
+            "to check this model, use: fencepost check {}",
             file(entry)
         )])),
         _ => Ok(()),

@@ -127,7 +127,7 @@ impl Override {
 fn no_equals(place: &Location) -> SpecError {
     SpecError::at(
         place,
-        "an override is KEY=VALUE",
+        "an override must have the form KEY=VALUE",
         "expected a key, `=` and a value",
     )
     .help(["for example --set lock.ttl=25"])

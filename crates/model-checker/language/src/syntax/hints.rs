@@ -17,7 +17,7 @@ pub(crate) fn operator(text: &str) -> Option<(&'static str, &'static [&'static s
 }
 
 pub(crate) const FAILED_CALL: &str =
-    "after a call, test `call was refused` or `call timed out` to tell why it failed";
+    "to find out why a call failed, test `call was refused` or `call timed out` after the call";
 
 pub(crate) fn instead_of(word: &str) -> Option<Help> {
     Some(match word {
@@ -25,13 +25,13 @@ pub(crate) fn instead_of(word: &str) -> Option<Help> {
         "false" => Help::write("no"),
         "null" | "nil" | "undefined" => Help::write("none"),
         "bool" | "boolean" => Help::write("yes/no"),
-        "number" | "int" | "integer" | "nat" | "uint" => "a number has bounds: `0..9`".into(),
+        "number" | "int" | "integer" | "nat" | "uint" => "write the type of a number as a range, such as `0..9`".into(),
         "elif" | "elsif" | "elseif" => Help::write("else if"),
         "goto" => Help::write("go to"),
         "while" => "use `loop` with `break`, or `wait until`".into(),
         "then" | "do" | "begin" | "end" => Help::new(
             Change::Remove,
-            "leave it out: blocks are marked by indentation",
+            "leave out this word: blocks are marked by indentation",
             &[word],
         ),
         "sleep" => Help::write("wait"),
@@ -41,11 +41,12 @@ pub(crate) fn instead_of(word: &str) -> Option<Help> {
         }
         "let" | "var" | "const" => Help::new(
             Change::Remove,
-            "leave it out: assignment declares a variable",
+            "leave out this word: assigning to a new name declares a local variable",
             &[word],
         ),
         "def" | "func" | "function" | "fn" | "method" => {
-            "a service has an `operation`; code that is used twice is a `procedure`".into()
+            "write `operation` for a request that a service handles, or `procedure` for code \
+             that is used in several places".into()
         }
         _ => return None,
     })
@@ -60,7 +61,7 @@ pub fn minus(name: &str, is_known: impl Fn(&str) -> bool) -> Option<Help> {
         .into_iter()
         .find(|(one, other)| is_known(one) && is_value(other))?;
     Some(Help::replace(
-        "subtraction needs spaces: `{}`",
+        "a hyphen is part of a name; to subtract, put spaces around it: `{}`",
         &[&format!("{one} - {other}")],
     ))
 }
@@ -84,7 +85,7 @@ mod tests {
             ("if a && b", "write `and`"),
             ("if a || b", "write `or`"),
             ("if !a", "write `not`"),
-            ("if a = b", "`=` assigns; to compare, write `is`"),
+            ("if a = b", "`=` is an assignment; to compare two values, write `is`"),
             (
                 "if a:",
                 "leave out the colon: blocks are marked by indentation",
@@ -108,11 +109,14 @@ mod tests {
         let hint = |name| super::minus(name, known).map(|it| it.text);
         assert_eq!(
             hint("ttl-1").as_deref(),
-            Some("subtraction needs spaces: `ttl - 1`")
+            Some("a hyphen is part of a name; to subtract, put spaces around it: `ttl - 1`")
         );
         assert_eq!(
             hint("retry-period-drift").as_deref(),
-            Some("subtraction needs spaces: `retry-period - drift`")
+            Some(
+                "a hyphen is part of a name; to subtract, put spaces around it: \
+                 `retry-period - drift`"
+            )
         );
         assert_eq!(hint("time-to-live"), None);
     }

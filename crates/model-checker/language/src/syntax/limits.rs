@@ -34,7 +34,8 @@ impl Limit {
     }
 }
 
-const INLINE_LESS: &str = "procedures, `repeat` and `for each` are inlined: nest fewer of them";
+const INLINE_LESS: &str = "the code of procedures, `repeat` and `for each` is copied for each call or iteration, so \
+     nest fewer of them";
 
 pub(crate) const OPERANDS: Limit = Limit {
     max: 3_500,
@@ -51,7 +52,7 @@ pub(crate) const EXPRESSION_DEPTH: Limit = Limit {
 pub(crate) const INLINED_DEPTH: Limit = Limit {
     max: 3_500,
     what: "nested blocks and procedure calls",
-    help: "shorten the chain of procedures",
+    help: "use fewer procedures that call each other",
 };
 
 pub(crate) const EXPANSIONS: Limit = Limit {
@@ -69,7 +70,8 @@ pub(crate) const INSTRUCTIONS_BEFORE_EXPANSION: Limit = Limit {
 pub(crate) const INSTRUCTIONS: Limit = Limit {
     max: 60_000,
     what: "instructions or branch targets in one routine",
-    help: "shorten the code, for example with a table instead of branches",
+    help: "shorten the code, for example by looking values up in a table instead of using many \
+           branches",
 };
 
 pub(crate) const GENERATED_INSTRUCTIONS: Limit = Limit {
@@ -118,13 +120,13 @@ pub(crate) const THREADS: Limit = Limit {
 pub(crate) const NODES: Limit = Limit {
     max: 64,
     what: "nodes",
-    help: "remove the nodes that no client is `on`",
+    help: "remove the nodes that no client names with `on`",
 };
 
 pub(crate) const CLOCKS: Limit = Limit {
     max: 256,
     what: "clocks with a rate, an offset or jumps",
-    help: "use fewer servers, or set this for some clocks only: `[clock.NAME]`",
+    help: "use fewer servers, or set this only for some clocks, in `[clock.NAME]`",
 };
 
 /// Each message in flight is identified by a thread id, so threads and messages share the range of that one-byte id.
@@ -137,13 +139,15 @@ pub(crate) const IN_FLIGHT: Limit = Limit {
 pub(crate) const LOCKS: Limit = Limit {
     max: 254,
     what: "locks",
-    help: "use fewer grants or a smaller `per` range: each entry of a table is a lock",
+    help: "use fewer grants or a smaller `per` range, because each entry of a table counts as a \
+           lock",
 };
 
 pub(crate) const PROTECTED_VALUES: Limit = Limit {
     max: 254,
     what: "protected values",
-    help: "use fewer `data` variables, a smaller `per` range or fewer servers: each entry on each server counts",
+    help: "use fewer `data` variables, a smaller `per` range or fewer servers, because each \
+           entry on each server counts as a value",
 };
 
 /// A promise is one server's lease of one lock to one client. The property checks keep at least one value for each promise.
@@ -156,13 +160,14 @@ pub(crate) const PROMISES: Limit = Limit {
 pub(crate) const COUNTERS: Limit = Limit {
     max: 256,
     what: "counters",
-    help: "use a table of counters, which counts as one; a `data` variable whose version is taken counts too",
+    help: "use a table of counters, which counts as one counter; each `data` variable that is \
+           used with `version of` also counts as a counter",
 };
 
 pub(crate) const DIMENSIONS: Limit = Limit {
     max: 256,
     what: "`per` clauses on one variable",
-    help: "use fewer dimensions",
+    help: "use fewer `per` clauses",
 };
 
 pub(crate) const RECORD_DEPTH: Limit = Limit {
@@ -192,13 +197,13 @@ pub(crate) const ARGUMENTS: Limit = Limit {
 pub(crate) const DECLARATIONS: Limit = Limit {
     max: 254,
     what: "operations, rules and actions, or faults (each) in one service",
-    help: "merge similar ones with an argument or `for any`",
+    help: "merge similar declarations by adding an argument or `for any`",
 };
 
 pub(crate) const NAMES: Limit = Limit {
     max: 254,
     what: "effects or notices (each) in the model",
-    help: "use one name with a value",
+    help: "use fewer names, and pass a value to distinguish the cases",
 };
 
 pub(crate) const BINDINGS: Limit = Limit {
@@ -217,7 +222,8 @@ pub(crate) const BINDER_VALUES: Limit = Limit {
 pub(crate) const QUANTIFIED: Limit = Limit {
     max: 5_000,
     what: "values of quantifiers in one condition or routine",
-    help: "quantifiers are unrolled: nest fewer of them, or use smaller ranges",
+    help: "the condition of `all`, `some` or `count` is copied for each value, so nest fewer of \
+           them or use smaller ranges",
 };
 
 pub(crate) const INSTANCES: Limit = Limit {
@@ -229,5 +235,5 @@ pub(crate) const INSTANCES: Limit = Limit {
 pub(crate) const PROPERTIES: Limit = Limit {
     max: 254,
     what: "`[property]` tables",
-    help: "combine invariants with `and`",
+    help: "combine several `always` conditions with `and`",
 };

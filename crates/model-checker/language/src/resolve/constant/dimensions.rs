@@ -92,12 +92,12 @@ pub(in crate::resolve) fn as_duration(
     let steps = match value {
         Value::Amount(Amount::Duration(nanos)) => return Ok(*nanos),
         Value::Amount(Amount::Number(steps)) => *steps,
-        _ => return Err(NotConstant::new(&expr.span, "this has to be a duration")),
+        _ => return Err(NotConstant::new(&expr.span, "this must be a duration")),
     };
     let lacks_unit = |what: &str, number: Fraction| {
         let title = format!("{what} is used as a duration, but {number} has no unit");
         NotConstant::new(&expr.span, title).help(Help::replace(
-            "the model sets `time.step`: write for example `{}` or `{}`",
+            "the model sets `time.step`, so durations need a unit: write for example `{}` or `{}`",
             &[&format!("{number}s"), &format!("{number}ms")],
         ))
     };

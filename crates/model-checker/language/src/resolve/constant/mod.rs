@@ -152,7 +152,7 @@ pub(super) fn evaluate(
                 ..NotConstant::new(
                     &expr.span,
                     format!(
-                        "{} is not a parameter: a constant is needed here",
+                        "a constant is needed here, but {} is not a parameter",
                         quoted(name)
                     ),
                 )
@@ -164,14 +164,14 @@ pub(super) fn evaluate(
         }
         Expr::Not(inner) => match of(inner)? {
             Value::YesNo(value) => Ok(Value::YesNo(!value)),
-            _ => Err(NotConstant::new(&inner.span, "this has to be yes or no")),
+            _ => Err(NotConstant::new(&inner.span, "this must be `yes` or `no`")),
         },
         Expr::Choose(yes, condition, no) => match of(condition)? {
             Value::YesNo(true) => of(yes),
             Value::YesNo(false) => of(no),
             _ => Err(NotConstant::new(
                 &condition.span,
-                "this has to be yes or no",
+                "this must be `yes` or `no`",
             )),
         },
         Expr::Binary(left, operator, right) => {
@@ -181,7 +181,8 @@ pub(super) fn evaluate(
         }
         _ => Err(NotConstant::new(
             &expr.span,
-            "a constant is needed here: numbers, parameters, or expressions over them",
+            "a constant is needed here: use a number, a parameter, or an expression made of \
+             numbers and parameters",
         )),
     }
 }
@@ -189,7 +190,7 @@ pub(super) fn evaluate(
 /// The largest multiple of a unit that is at most a value.
 fn rounded_down(value: Amount, unit: Amount, span: &Span) -> Result<Value, NotConstant> {
     if unit.magnitude() <= 0.into() {
-        return Err(NotConstant::new(span, "the unit must be greater than 0"));
+        return Err(NotConstant::new(span, "the unit of `round-down` must be greater than 0"));
     }
     let quotient = value
         .apply("/", unit)
@@ -236,7 +237,7 @@ fn as_amount(expr: &SpannedExpr, value: &Value) -> Result<Amount, NotConstant> {
     match value {
         Value::Amount(amount) => Ok(*amount),
         Value::YesNo(_) | Value::Word(_) => {
-            Err(NotConstant::new(&expr.span, "this has to be a number"))
+            Err(NotConstant::new(&expr.span, "this must be a number"))
         }
     }
 }
@@ -283,7 +284,7 @@ fn binary(
         (BinaryOp::And, Value::YesNo(a), Value::YesNo(b)) => Ok(Value::YesNo(*a && *b)),
         (BinaryOp::Or, Value::YesNo(a), Value::YesNo(b)) => Ok(Value::YesNo(*a || *b)),
         (BinaryOp::And | BinaryOp::Or, ..) => {
-            Err(NotConstant::new(span, "both sides have to be yes or no"))
+            Err(NotConstant::new(span, "both sides of `and` or `or` must be `yes` or `no`"))
         }
     }
 }

@@ -33,13 +33,15 @@ impl Lower<'_, '_> {
             Formula::Quantified(quantifier, binder, body) => {
                 let outer = self.no_calls;
                 self.no_calls = outer.or(Some(
-                    "a quantifier cannot call an operation; assign the reply to a variable first",
+                    "a quantifier (`all`, `some` or `count`) cannot call an operation; assign \
+                     the result of the call to a variable first",
                 ));
                 let typed = self.quantified(*quantifier, binder, body);
                 self.no_calls = outer;
                 if typed.as_ref().is_some_and(|it| !it.expr.is_deterministic()) {
                     self.report
-                        .error(span, "a quantifier cannot use `any` or `fresh id`")
+                        .error(span, "a quantifier (`all`, `some` or `count`) cannot use `any` or \
+                             `fresh id`")
                         .help("assign that value to a variable first");
                     return Typed::unknown();
                 }
@@ -56,9 +58,9 @@ impl Lower<'_, '_> {
             Formula::CallTimedOut => Some(self.has_call_failed(Failure::TimedOut, span)),
             _ if self.context != Context::Property => {
                 self.report
-                    .error(span, "code cannot use `holds` or `at`")
-                    .note("it sees only its own variables")
-                    .help("state the condition as `always` in a `[property.NAME]` table");
+                    .error(span, "the conditions `holds` and `at` can only be used in a property")
+                    .note("the code of a client or service can only see its own variables")
+                    .help("write the condition as `always` in a `[property.NAME]` table");
                 None
             }
             Formula::Holds(client, lock) => self.holds(client, lock.as_ref(), span),
@@ -223,13 +225,13 @@ impl Lower<'_, '_> {
                 .error(
                     span,
                     format!(
-                        "there is no collection, client kind or service {}",
+                        "there is no collection, client table or service named {}",
                         quoted(name)
                     ),
                 )
                 .nearest(name, &known)
                 .note(format!(
-                    "a variable ranges over numbers, a collection, {}",
+                    "after `in`, write a range of numbers, a collection, {}",
                     listed(&names, "or")
                 ));
             return None;

@@ -53,9 +53,9 @@ impl<'a> Lower<'a, '_> {
                 "`me` or `caller`",
                 "name a client, or write `all c in client: …`",
             ),
-            Ast::FreshId => ("`fresh id`", "compare the ids that variables hold"),
-            Ast::Pick(pick) if !pick.first => ("`any`", "use `all` or `some`"),
-            Ast::Record(..) => ("a record literal", "compare the fields"),
+            Ast::FreshId => ("`fresh id`", "compare the ids that are stored in variables instead"),
+            Ast::Pick(pick) if !pick.first => ("`any`", "to test several values, use `all` or `some`"),
+            Ast::Record(..) => ("a record literal", "compare the fields one by one instead"),
             Ast::VersionOf(_) => ABSTRACTED,
             _ => {
                 let typed = self
@@ -63,7 +63,7 @@ impl<'a> Lower<'a, '_> {
                     .unwrap_or_else(|| self.expr_node(expr, expected));
                 match &typed.expr {
                     Expr::First(place, _) if matches!(place.ty, Type::Set(..)) => {
-                        ("the first member of a set", "use `all` or `some`")
+                        ("the first member of a set", "to test the members, use `all` or `some`")
                     }
                     _ if typed.ty.known().is_some_and(is_abstracted) => ABSTRACTED,
                     _ => return typed,
@@ -138,7 +138,7 @@ impl<'a> Lower<'a, '_> {
         };
         if let Some(index) = index {
             self.report
-                .error(&index.span, "only a service has an index here")
+                .error(&index.span, "only the name of a service can have an index here")
                 .help("leave out the index");
             return None;
         }
@@ -177,7 +177,7 @@ impl<'a> Lower<'a, '_> {
             )
             .note(format!("the model has {}", listed(&names, "and")));
         if env.kinds.iter().any(|it| it.name == name) {
-            error.help(format!("name one copy, or write `all c in {name}: …`"));
+            error.help(format!("name one copy of the client, or write `all c in {name}: …`"));
         } else {
             error.nearest(name, &names);
         }
@@ -201,7 +201,8 @@ impl<'a> Lower<'a, '_> {
                 self.report
                     .error(
                         &index.span,
-                        format!("expected a constant from 1 to {servers}, or a quantified server"),
+                        format!("the index of a server must be a constant from 1 to {servers}, or a \
+                             variable of `all`, `some` or `count`"),
                     )
                     .help(format!(
                         "write `all s in {name}: …`, and compare `s` where needed"
@@ -214,9 +215,10 @@ impl<'a> Lower<'a, '_> {
     fn missing_server(&mut self, service: ServiceId, span: &Span) {
         let name = self.env.services[usize::from(service)].name;
         self.report
-            .error(span, format!("{} has several servers", quoted(name)))
+            .error(span, format!("{} has several servers, so the property must say which server it means", quoted(name)))
             .help(Help::replace(
-                &format!("write `{{}}`, or `{name}[s]` under `all s in {name}: …`"),
+                &format!("write `{{}}` for one server, or `{name}[s]` after `all s in {name}: …` for \
+                     every server"),
                 &[&format!("{name}[1]")],
             ));
     }
@@ -242,17 +244,17 @@ impl<'a> Lower<'a, '_> {
             .partition(|it| it.0 == field.node);
         let Some((name, variable, probe)) = found.pop() else {
             let names: Vec<_> = others.iter().map(|it| it.0.as_str()).collect();
-            let title = format!("{} has no variable {}", quoted(&owner), quoted(&field.node));
-            self.report.unknown(field, title, "it has", &names);
+            let title = format!("{} does not have a variable {}", quoted(&owner), quoted(&field.node));
+            self.report.unknown(field, title, "available variables:", &names);
             return None;
         };
         if !found.is_empty() {
             self.report
                 .error(
                     &field.span,
-                    format!("{} has several variables {}", quoted(&owner), quoted(&name)),
+                    format!("{} has several variables named {}", quoted(&owner), quoted(&name)),
                 )
-                .help("give each a name of its own");
+                .help("give each of these variables a different name");
             return None;
         }
         if let (Subject::Service(service, None), Variable::State(..)) = (subject, &variable) {
@@ -388,7 +390,7 @@ impl<'a> Lower<'a, '_> {
         };
         if count == 0 {
             self.report
-                .error(span, "there is no lock to hold")
+                .error(span, "`holds` needs a lock, but the model does not have one")
                 .help("mark the critical section with `hold` and `drop`");
             return None;
         }
@@ -406,7 +408,7 @@ impl<'a> Lower<'a, '_> {
         if client.node == Ast::None {
             self.report
                 .error(&client.span, "expected a client")
-                .help("write `not some c in client: …`");
+                .help("to say that no client meets the condition, write `not some c in client: …`");
             return None;
         }
         let expr = self.expected(client, &Type::Client)?.expr;
@@ -451,8 +453,8 @@ impl<'a> Lower<'a, '_> {
             return Some((first + to_id::<u8>(position * stride), stride, field));
         }
         self.report
-            .error(&index.span, "this is not a constant index of the lock")
-            .help("use a constant or a quantified variable, or leave out the index");
+            .error(&index.span, "this must be a constant that is a valid index of the lock")
+            .help("use a constant or a variable of `all`, `some` or `count`, or leave out the index");
         None
     }
 
@@ -469,9 +471,9 @@ impl<'a> Lower<'a, '_> {
             .flat_map(|it| self.thread_names(it).labels.clone())
             .into_set();
         if !labels.contains(&label.node) {
-            let title = format!("this client has no label {}", quoted(&label.node));
+            let title = format!("this client does not have a label {}", quoted(&label.node));
             let labels: Vec<_> = labels.iter().map(String::as_str).collect();
-            self.report.unknown(label, title, "the labels are", &labels);
+            self.report.unknown(label, title, "available labels:", &labels);
             return None;
         }
         Some(self.dispatch(&subject, &Domain::Client, |lower, client| {
@@ -547,7 +549,8 @@ fn name_and_index(expr: &SpannedExpr) -> Option<(&str, Option<&SpannedExpr>)> {
 /// What a property cannot use because it is abstracted, and the help for that error.
 const ABSTRACTED: (&str, &str) = (
     "instants, `data`, snapshots or versions",
-    "these are tracked only as precisely as the code compares them; use an `assert` in the code",
+    "Fencepost tracks these values only as precisely as the code compares them, so write an \
+     `assert` in the code instead",
 );
 
 /// Whether the search may merge different values of a type.

@@ -33,7 +33,8 @@ impl Lower<'_, '_> {
         let is_omitted = self.emit.len() == from;
         if !(can_stay || is_omitted || self.dead) {
             self.report
-                .error(marked, "a thread cannot stay at this statement")
+                .error(marked, "`indefinitely` cannot be used here, because a thread cannot stay at this \
+                     statement")
                 .help("put `indefinitely` after a `loop`, a wait, an `await`, a `retry` or a call of a service");
         }
         let names = locks.iter().filter_map(|it| {

@@ -136,8 +136,8 @@ impl Lower<'_, '_> {
         };
         if !(1..=64).contains(&count) {
             self.report
-                .error(&times.span, format!("this would be repeated {count} times"))
-                .note("`repeat` is for 1 to 64 times");
+                .error(&times.span, format!("this block would be repeated {count} times"))
+                .note("the number after `repeat` must be from 1 to 64");
             return;
         }
         let end = self.emit.mark();
@@ -207,8 +207,8 @@ impl Lower<'_, '_> {
         let count = self.members(&domain);
         if count > 64 {
             self.report
-                .error(&ty.span, format!("this would be done {count} times"))
-                .note("`for each` goes over at most 64 values");
+                .error(&ty.span, format!("this loop would run {count} times"))
+                .note("`for each` can go over at most 64 values");
             return;
         }
         let end = self.emit.mark();
@@ -293,7 +293,7 @@ impl Lower<'_, '_> {
                 "a procedure cannot exit its caller's loop"
             };
             self.report
-                .error(span, format!("there is no loop around this `{what}`"))
+                .error(span, format!("this `{what}` is not inside a loop"))
                 .note(note);
             return;
         };

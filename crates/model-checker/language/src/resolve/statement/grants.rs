@@ -124,10 +124,11 @@ impl Lower<'_, '_> {
             self.report
                 .error(
                     &target.span,
-                    "only a shared grant takes a lease with `push`",
+                    "`push` can only grant a lease on a shared grant",
                 )
                 .help(
-                    "declare it as a `shared grant`, or leave out `for`, `promised` and `copy of`",
+                    "declare the variable as a `shared grant`, or leave out `for`, `promised` \
+                     and `copy of`",
                 );
             return;
         };
@@ -190,8 +191,9 @@ impl Lower<'_, '_> {
         {
             self.unsupported(
                 &promise.span,
-                "a new promise for `left of` something",
-                "grant a `copy of` the holder, or add `promised` with a constant",
+                "granting a new lease whose length is `left of …`",
+                "write `copy of` before the holder to replicate an existing lease, or add \
+                 `promised` with a constant",
             );
             return;
         }
@@ -216,7 +218,7 @@ impl Lower<'_, '_> {
                 match self.env.durations {
                     Some(_) => "the promised duration is longer than the lease".to_string(),
                     None => format!(
-                        "{promised_ticks} ticks are promised, and the lock is kept for {kept} at most"
+                        "{promised_ticks} ticks are promised, but the lease lasts at most {kept}"
                     ),
                 },
             );
@@ -248,7 +250,7 @@ impl Lower<'_, '_> {
             };
             self.report
                 .error(&expr.span, format!("a lease cannot last {zero}"))
-                .help(format!("use {min}; without `for` it lasts until released"));
+                .help(format!("use {min}, or leave out `for` to grant the lock until it is released"));
             return None;
         }
         Some(ticks)
@@ -259,7 +261,8 @@ impl Lower<'_, '_> {
             Ty::Is(Type::Grant(lock)) => Some(lock),
             Ty::Is(ref ty) if self.env.sharing.holders_of(ty).is_some() => {
                 self.report
-                    .error(&target.span, "a shared grant has one promise per client")
+                    .error(&target.span, "a shared grant can have several holders, so this statement must say \
+                         which holder it means")
                     .help("name the client, as in `revoke readers[c]`");
                 None
             }
@@ -267,14 +270,15 @@ impl Lower<'_, '_> {
                 let words = type_name(ty);
                 self.report
                     .error(&target.span, format!("this is {words}, not a grant"))
-                    .note("only a lock is set for a time; a timer is started: `start t for 3`");
+                    .note("this statement needs a variable of the type `grant`; to start a timer, \
+                         write for example `start t for 3`");
                 None
             }
             Ty::Unknown | Ty::None => {
                 if matches!(found.variable, Some(Variable::Local(..))) {
                     self.report
-                        .error(&target.span, "no grant of this name is declared")
-                        .help("declare it: `owner: grant`");
+                        .error(&target.span, "this name is not declared as a grant")
+                        .help("declare it under `state`, as in `owner: grant`");
                 }
                 None
             }

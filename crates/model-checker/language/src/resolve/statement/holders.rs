@@ -59,8 +59,8 @@ impl Lower<'_, '_> {
             .collect();
         if names.is_empty() {
             self.report
-                .error(span, format!("there is no lock to `{what}`"))
-                .help("a lock is a variable of a service: `owner: grant`");
+                .error(span, format!("`{what}` needs a lock, but the model does not have one"))
+                .help("declare a lock as a variable of a service, as in `owner: grant`");
             return None;
         }
         let Some(named) = named else {
@@ -68,8 +68,8 @@ impl Lower<'_, '_> {
                 return Some(NamedLock::default());
             }
             self.report
-                .error(span, format!("which lock does it `{what}`?"))
-                .note(format!("there are several: {}", listed(&names, "and")))
+                .error(span, format!("this `{what}` must say which lock it means"))
+                .note(format!("the model has several locks: {}", listed(&names, "and")))
                 .help(Help::write(&format!("{what} {}", names[0])));
             return None;
         };
@@ -80,7 +80,7 @@ impl Lower<'_, '_> {
             let error = self.report.error(&named.span, title);
             if what == "hold" {
                 error.help(Help::replace(
-                    "write `{}` to use it as the token",
+                    "to use it as the fencing token, write `{}`",
                     &[&format!("hold with {name}")],
                 ));
             }
@@ -115,7 +115,7 @@ impl Lower<'_, '_> {
                     let words = other.known().map_or("none".to_string(), type_name);
                     self.report.error(
                         &token.span,
-                        format!("this is {words}, and a token is a counter"),
+                        format!("this is {words}, but a fencing token must be a counter"),
                     );
                     return;
                 }
@@ -168,8 +168,10 @@ impl Lower<'_, '_> {
                 && (shape.count > 1 || (shape.of_each_server && servers > 1))
             {
                 self.report
-                    .error(&what.span, "which of these values?")
-                    .help("keep what a call returns, `x = …`, and show that: `serve x`");
+                    .error(&what.span, "this data has several entries or servers, so `serve` must say which \
+                         value it means")
+                    .help("assign the result of the call to a variable, as in `x = …`, and then \
+                         write `serve x`");
                 return;
             }
             let line = Instruction::Serve(Snapshot::LastRead(data));
@@ -188,7 +190,7 @@ impl Lower<'_, '_> {
                 let title = format!("this is {words}, not a snapshot");
                 let error = self.report.error(&what.span, title);
                 if let Some(data) = self.env.data.first() {
-                    error.help(format!("`serve {}` shows the last read", data.name));
+                    error.help(format!("to serve the value that was read last, write `serve {}`", data.name));
                 }
             }
         }

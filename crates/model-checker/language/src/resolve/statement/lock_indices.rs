@@ -32,8 +32,8 @@ impl Lower<'_, '_> {
         let chooses = value.chooses();
         if chooses {
             self.report
-                .error(span, "a nondeterministic choice is not allowed here")
-                .help("assign it to a variable first");
+                .error(span, "a choice with `any` is not allowed here")
+                .help("assign the chosen value to a variable first");
         }
         !chooses
     }
@@ -54,7 +54,7 @@ impl Lower<'_, '_> {
         for index in indices.into_iter().rev() {
             let (None, Type::Table(domain, row)) = (self.env.sharing.holders_of(&ty), ty) else {
                 self.report
-                    .error(&index.span, "this lock has no such index")
+                    .error(&index.span, "this lock has fewer indexes than are given here")
                     .help("give one index for each `per` in its declaration");
                 return None;
             };
@@ -68,7 +68,7 @@ impl Lower<'_, '_> {
         }
         if self.env.lock_count(&ty) > 1 {
             self.report
-                .error(&named.span, "which of these locks?")
+                .error(&named.span, "this is a table of locks, so the statement must say which lock it means")
                 .help(format!(
                     "add an index, as in `{what} {}`",
                     self.env.locks[LockId::from(lock.first)].name

@@ -70,7 +70,7 @@ impl Lower<'_, '_> {
             }
             (Some(known), Some(Ty::Is(given))) => {
                 let title = format!(
-                    "the notice {} carries {} here, and {} elsewhere",
+                    "the notice {} carries {} here, but {} elsewhere",
                     quoted(&notice.node),
                     type_name(&given),
                     type_name(known)
@@ -142,7 +142,7 @@ impl Lower<'_, '_> {
                     && !is_assignable(known, &ty)
                 {
                     let title = format!(
-                        "the notice carries {}, not {}",
+                        "the notice carries {}, but this variable holds {}",
                         type_name(&ty),
                         type_name(known)
                     );
@@ -154,7 +154,8 @@ impl Lower<'_, '_> {
                 Some(found.place)
             }
             _ => {
-                self.report.error(span, "a notice carries one value");
+                self.report.error(span, "a notice carries at most one value, so it cannot be assigned to \
+                         several variables");
                 return;
             }
         };

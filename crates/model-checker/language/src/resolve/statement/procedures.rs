@@ -42,7 +42,8 @@ impl Lower<'_, '_> {
             let title = format!("the procedure {} calls itself", quoted(&name.node));
             self.report
                 .error(&name.span, title)
-                .note("procedures are inlined, so they cannot be recursive")
+                .note("the code of a procedure is copied to each place that calls it, so a \
+                     procedure cannot be recursive")
                 .help("use `loop` or `repeat`");
             return;
         }

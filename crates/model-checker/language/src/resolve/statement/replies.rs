@@ -109,7 +109,7 @@ impl Lower<'_, '_> {
                 );
                 self.report
                     .error(span, title)
-                    .note("callers have to know how many values there are");
+                    .note("every `return` of an operation must have the same number of values");
             }
             Some(known) => {
                 let mut merged = Vec::new();
@@ -127,7 +127,8 @@ impl Lower<'_, '_> {
                             );
                             let error = self.report.error(span, title);
                             if [known, given].iter().any(|it| matches!(it, Type::Choice { .. })) {
-                                error.help("`refuse` instead of returning a word, or return two values everywhere, as in `return busy, none`");
+                                error.help("write `refuse` instead of returning a word, or return two \
+                                     values everywhere, as in `return busy, none`");
                             }
                             known.clone()
                         }
@@ -169,7 +170,7 @@ impl Lower<'_, '_> {
                     }
                     self.report
                         .error(&expr.span, "this does nothing")
-                        .help("a line is a call, an assignment or a statement");
+                        .help("each line must be a call, an assignment or a statement");
                 }
             },
         }
@@ -178,7 +179,7 @@ impl Lower<'_, '_> {
 
 fn answered(values: usize) -> String {
     match values {
-        0 => "a plain yes".to_string(),
+        0 => "no value".to_string(),
         1 => "one value".to_string(),
         n => format!("{n} values"),
     }

@@ -33,12 +33,12 @@ impl Lower<'_, '_> {
         if can_be_zero && !(is_first && self.depth == 1 && max.is_some()) {
             let note = match max {
                 Some(_) => {
-                    "begin the range at 1; only the first line of a thread can begin it at 0"
+                    "start the range at 1; it can start at 0 only in the first line of a thread"
                 }
-                None => "`wait 1` is the ordinary next tick",
+                None => "write `wait 1` to continue in the next tick",
             };
             self.report
-                .error(&min.span, "a thread waits for at least 1 tick")
+                .error(&min.span, "a thread must wait for at least 1 tick")
                 .note(note);
             // End the step anyway, so that a loop around this `wait` does not get a second error.
             return self.emit.line(Instruction::NextTick, span);
@@ -54,8 +54,8 @@ impl Lower<'_, '_> {
                     && i32::from(highest) < low
                 {
                     self.report
-                        .error(&max.span, "the bounds are the wrong way round")
-                        .help("the lower bound comes first");
+                        .error(&max.span, "the upper bound of this wait is less than its lower bound")
+                        .help("write the lower bound first");
                     return;
                 }
                 Some(ticks)
@@ -65,7 +65,8 @@ impl Lower<'_, '_> {
         if is_first && !(is_constant(&value) && max.as_ref().is_none_or(is_constant)) {
             self.report
                 .error(span, "the wait at the start of a thread needs constant bounds")
-                .help("use parameters, or put a label before it: it then begins in the thread's first step");
+                .help("use numbers or parameters, or put a label before the wait, so that the \
+                     wait begins in the thread's first step");
             return;
         }
         if can_be_zero {
@@ -98,7 +99,7 @@ impl Lower<'_, '_> {
         }
         let saved = self
             .no_calls
-            .replace("calls are not allowed in this condition: it is re-evaluated continually");
+            .replace("calls are not allowed in this condition, because it is evaluated again and again");
         let condition = self.guard_condition(condition);
         self.no_calls = saved;
         self.emit.line(Instruction::WaitUntil(condition), span);
@@ -107,7 +108,7 @@ impl Lower<'_, '_> {
     pub(super) fn wait_any(&mut self, span: &Span) {
         if let Context::Operation(..) = self.context {
             self.report
-                .error(span, "`wait any` belongs to a thread of a client")
+                .error(span, "`wait any` can only be used in a thread of a client")
                 .help(Help::replace(
                     "in an operation, write `{}`",
                     &["wait 0..any"],

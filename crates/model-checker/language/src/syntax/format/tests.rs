@@ -329,10 +329,10 @@ fn ambiguous_indentation_is_an_error() {
     for (text, error) in [
         ("loop\n  if a\n\tbreak\n", "tabs and spaces"),
         ("loop\n\twant\n        hold\n", "tabs and spaces"),
-        ("take: want\n    hold\n  drop\n", "belongs to no block"),
+        ("take: want\n    hold\n  drop\n", "does not match any block"),
         (
             "take: if a\n         hold\n        drop\n",
-            "belongs to no block",
+            "does not match any block",
         ),
         ("take: if a\n      hold\n", "without a block"),
     ] {

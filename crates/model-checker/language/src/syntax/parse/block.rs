@@ -89,7 +89,7 @@ fn inconsistent_indent(line: &Line, indent: usize) -> Diagnostic {
     Diagnostic::new(
         span,
         format!(
-            "this line belongs to no block: it has {} spaces before it",
+            "the indentation of this line does not match any block: it has {} spaces before it",
             line.indent
         ),
         format!("expected {indent}"),

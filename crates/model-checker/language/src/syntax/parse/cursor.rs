@@ -225,7 +225,7 @@ impl<'a> Cursor<'a> {
     fn hint(&self) -> Option<Help> {
         let hint = match self.ahead(0)? {
             Token::Symbol("=") if self.at > 0 => {
-                Help::replace("`=` assigns; to compare, write `{}`", &["is"])
+                Help::replace("`=` is an assignment; to compare two values, write `{}`", &["is"])
             }
             Token::Symbol(":") if self.ahead(1).is_none() => Help::new(
                 Change::Remove,
@@ -267,7 +267,7 @@ impl<'a> Cursor<'a> {
         if self.depth >= MAX_DEPTH {
             return Err(Diagnostic::new(
                 self.here(),
-                format!("an expression that is more than {MAX_DEPTH} levels deep"),
+                format!("this expression is nested more than {MAX_DEPTH} levels deep"),
                 "too deep",
             )
             .help(["assign part of it to a variable".into()]));

@@ -223,7 +223,7 @@ impl Cursor<'_> {
         let Expr::Name(name) = callee.node else {
             return Err(Diagnostic::new(
                 callee.span,
-                "named fields require a record",
+                "only a record can have named fields",
                 "expected the name of a record",
             ));
         };
@@ -376,7 +376,7 @@ impl Cursor<'_> {
                 pick.binder = Some(at(THAT.to_string(), self.here()));
                 pick.condition = Some(self.that_is()?);
             } else if self.peek_word().is_some() && self.word_ahead(1) == Some("where") {
-                pick.binder = Some(self.name("a name for it")?);
+                pick.binder = Some(self.name("a name for the chosen value")?);
                 pick.condition = self.after("where", Cursor::or)?;
             }
         }
@@ -509,5 +509,5 @@ fn not_a_call(span: Span) -> Diagnostic {
         "only service operations can be called",
         "expected `service.operation`",
     )
-    .note("a server is named after the call, as in `lock.get(key) at lock[1]`")
+    .note("to call a specific server, name it after the call, as in `lock.get(key) at lock[1]`")
 }

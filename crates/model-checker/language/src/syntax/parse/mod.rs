@@ -126,11 +126,11 @@ fn action_head(line: &mut Cursor<'_>) -> ParseResult<Action> {
     }
     let name = line.name("the name of the action")?;
     if line.is_at_symbol("(") {
-        let help = "bind a variable instead: `action NAME for any p in 1..3`";
+        let help = "use `for any` instead, as in `action NAME for any p in 1..3`";
         return Err(Diagnostic::new(
             line.here(),
-            "an action takes no arguments",
-            "nothing calls it",
+            "an action cannot have arguments",
+            "an action is never called, so nothing could pass them",
         )
         .help([help.into()]));
     }
@@ -138,11 +138,11 @@ fn action_head(line: &mut Cursor<'_>) -> ParseResult<Action> {
     let binders = binders(line)?;
     let condition = line.with_before_clause(true, |it| it.after("when", Cursor::or))?;
     if line.is_at(&["within"]) {
-        let help = "for a step that must happen in time, write `rule NAME when … within …`";
+        let help = "for a step that must happen within a given time, write `rule NAME when … within …`";
         return Err(Diagnostic::new(
             line.here(),
-            "an action has no deadline",
-            "it may never happen",
+            "an action cannot have a deadline",
+            "an action is not guaranteed to happen",
         )
         .help([help.into()]));
     }
@@ -343,7 +343,7 @@ fn body_of(tree: &Tree<'_>, can_be_empty: bool, parser: &mut Parser) -> Block {
         parser.errors.push(
             Diagnostic::new(
                 span,
-                "a declaration without a block",
+                "this declaration does not have a body",
                 "expected an indented block",
             )
             .help(["indent its body by two spaces".into()]),
@@ -363,7 +363,7 @@ fn declarations(tree: &Tree<'_>, parser: &mut Parser) -> Vec<Declaration> {
             let span = deeper.lexemes[0].span.clone();
             parser.errors.push(Diagnostic::new(
                 span,
-                "a declaration takes no block",
+                "a line cannot be indented under the declaration of a variable",
                 "expected the same indentation as the line above",
             ));
         }

@@ -127,7 +127,7 @@ impl Cursor<'_> {
         }
         match place.node {
             Expr::Name(name) => Ok(Stmt::StartThread(at(name, place.span))),
-            _ => Err(self.unexpected("`for` and how long the timer runs")),
+            _ => Err(self.unexpected("`for` and the duration of the timer")),
         }
     }
 
@@ -305,7 +305,7 @@ impl Cursor<'_> {
     /// which replicates an existing lease.
     fn grant(&mut self, targets: Vec<SpannedExpr>, joins: bool) -> ParseResult<Stmt> {
         let Ok([target]) = <[SpannedExpr; 1]>::try_from(targets) else {
-            return Err(self.unexpected("one lock to grant"));
+            return Err(self.unexpected("a single variable for the lock that is granted"));
         };
         let to = self.or()?;
         let length = self.after("for", Cursor::sum)?;
@@ -352,7 +352,8 @@ impl Cursor<'_> {
         let near = near.map(|near| Help::replace("did you mean `{}`?", &[near]));
         let foreign = word.and_then(hints::instead_of);
         Diagnostic::new(span, title, "not understood")
-            .note("a line is a statement (refuse, return, write, wait, hold, …), an assignment, or a call")
+            .note("each line must be a statement (such as `refuse`, `return`, `write`, `wait` or \
+                 `hold`), an assignment or a call")
             .help(foreign.or(near))
     }
 }

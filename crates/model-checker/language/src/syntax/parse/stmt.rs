@@ -47,10 +47,10 @@ impl Parser {
         let tree = &trees[0];
         if self.depth >= MAX_DEPTH {
             let span = tree.lexemes[0].span.clone();
-            let title = format!("blocks that are more than {MAX_DEPTH} levels deep");
+            let title = format!("blocks are nested more than {MAX_DEPTH} levels deep");
             self.errors.push(
                 Diagnostic::new(span, title, "too deep")
-                    .help(["move part of it into a procedure".into()]),
+                    .help(["move part of the code into a procedure".into()]),
             );
             return (None, 1);
         }
@@ -118,7 +118,8 @@ impl Parser {
             let span = line.lexemes[0].span.clone();
             self.errors.push(
                 Diagnostic::new(span, "unexpected indentation", "")
-                    .note("`if`, `loop`, `repeat`, `either`, `for each` and labels take blocks"),
+                    .note("only labels and statements such as `if`, `loop`, `repeat`, `either` \
+                         and `for each` can be followed by an indented block"),
             );
             self.block(tree.below);
         }
@@ -164,10 +165,10 @@ impl Parser {
             self.errors.push(
                 Diagnostic::new(
                     name.span.clone(),
-                    "a label without a statement",
+                    "this label is not followed by a statement",
                     "nothing follows",
                 )
-                .help(["write a statement after it, or a block below it".into()]),
+                .help(["write a statement after the label, or an indented block below it".into()]),
             );
         }
         let body = self.block(&lines);
@@ -304,7 +305,7 @@ impl Parser {
             self.errors.push(Diagnostic::new(
                 line.here(),
                 title,
-                "there is nothing to choose",
+                "add an `or` block as the alternative",
             ));
         }
         (Stmt::Either(branches), used)

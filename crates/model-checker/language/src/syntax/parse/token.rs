@@ -128,7 +128,7 @@ fn line(
         if let Some((symbol, words)) = hints::operator(rest) {
             let span = at..at + symbol.len();
             if !matches!(symbol, "==" | "!=") {
-                let title = format!("`{symbol}` has no meaning");
+                let title = format!("the language does not have the operator `{symbol}`");
                 let help = Help::write(&words.join(" "));
                 errors.push(Diagnostic::new(span.clone(), title, "unexpected").help([help]));
             }
@@ -174,11 +174,11 @@ fn line(
 fn invalid_token(token: &Token, written: &str, span: Span) -> Option<Diagnostic> {
     let (cause, note) = match token {
         Token::Number(_) if written.parse::<i64>().is_err() => {
-            ("is too large", "numbers go from -30000 to 30000")
+            ("is too large", "a number must be between -30000 and 30000")
         }
         Token::Word(word) if !word.is_ascii() => (
             "has a letter that is not ASCII",
-            "a name has the letters A to Z and a to z, digits, `_` and `-`",
+            "a name can only contain the letters A to Z and a to z, digits, `_` and `-`",
         ),
         _ => return None,
     };
@@ -191,14 +191,15 @@ fn unexpected_character(wrong: char, at: usize) -> Diagnostic {
         return Diagnostic::new(span, title, "unexpected").help([help.into()]);
     }
     if wrong == '"' || wrong == '\'' || is_typographic_quote(wrong) {
-        return Diagnostic::new(span, "a quotation mark", "unexpected")
-            .note("the language has no strings; write words without quotes");
+        return Diagnostic::new(span, "quotation marks are not allowed in code", "unexpected")
+            .note("the language does not have strings, so write words without quotes");
     }
     if let '{' | '}' | ';' = wrong {
-        return Diagnostic::new(span, format!("`{wrong}` has no meaning"), "unexpected").help([
+        return Diagnostic::new(span, format!("`{wrong}` is not allowed in code"), "unexpected").help([
             Help::new(
                 Change::Remove,
-                "leave it out: newlines end statements, and indentation marks blocks",
+                "leave it out: a statement ends at the end of its line, and blocks are marked by \
+                 indentation",
                 &[&wrong.to_string()],
             ),
         ]);
@@ -206,7 +207,7 @@ fn unexpected_character(wrong: char, at: usize) -> Diagnostic {
     let shown: String = wrong.escape_debug().collect();
     Diagnostic::new(
         span,
-        format!("the character `{shown}` has no meaning"),
+        format!("the character `{shown}` is not allowed in code"),
         "unexpected",
     )
 }

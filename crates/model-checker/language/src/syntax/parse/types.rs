@@ -20,10 +20,10 @@ impl Cursor<'_> {
         let is_choice =
             matches!(self.ahead(0), Some(Token::Word(_))) && self.word_ahead(1) == Some("or");
         if is_choice {
-            let mut words = vec![self.name("a word to choose")?];
+            let mut words = vec![self.name("a word as a value of the choice")?];
             while self.take(&["or"]) {
                 limits::WORDS.check(words.len() + 1, &self.here())?;
-                words.push(self.name("a word to choose")?);
+                words.push(self.name("a word as a value of the choice")?);
             }
             return Ok(at(TypeExpr::Choice(words), self.since(start)));
         }
@@ -155,6 +155,6 @@ impl Cursor<'_> {
     }
 }
 
-const ALLOWED: &str = "types are yes/no, bounds such as 0..9, words such as `waiting or done`, client, \
-                       server, id, counter, timer, instant, grant, data, `copy of store.value`, `queue of \
-                       T at most n`, `set of T at most n`, and records";
+const ALLOWED: &str = "the types are yes/no, ranges such as 0..9, choices such as `waiting or done`, client, \
+     server, id, counter, timer, instant, grant, data, `copy of store.value`, \
+     `queue of T at most n`, `set of T at most n`, and records";
