@@ -78,7 +78,7 @@ impl Input {
     pub(crate) fn options(&self) -> Result<Options, SpecError> {
         if !self.property.is_empty() && !self.accept.is_empty() {
             return Err(SpecError::new(
-                "--accept cannot be used with --property; leave one of the two out",
+                "--accept cannot be used with --property; remove one of the two options",
             ));
         }
         let set = self.set.iter().map(|(key, value)| match self.job_lines() {

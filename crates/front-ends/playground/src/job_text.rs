@@ -16,12 +16,12 @@ const HELP_FOR_PAGE: [(&str, &str); 3] = [
         "start each job on a new line",
     ),
     (
-        "name the lock: `fencepost check LOCK --set ttl=30s --job …`",
-        "choose a lock in the menu Lock, and enter its durations under Settings",
+        "name a lock from the catalogue: `fencepost check LOCK --set ttl=30s --job …`",
+        "choose a lock in the Lock menu, and enter its durations under Settings",
     ),
     (
-        "name one, as in `fencepost check LOCK --job …`",
-        "choose a lock in the menu Lock",
+        "name the lock, as in `fencepost check LOCK --job …`",
+        "choose a lock in the Lock menu",
     ),
 ];
 

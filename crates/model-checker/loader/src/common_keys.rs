@@ -22,15 +22,16 @@ pub(super) const NAME: Key = key("name", r#""my-lock""#)
     .takes(kebab_case);
 
 pub(super) const SUMMARY: Key = key("summary", r#""a one-line description""#)
-    .about("What it models, in one line.")
+    .about("A one-line description of the system that the model describes.")
     .takes(words);
 
 pub(super) const SOURCE: Key = key("source", r#""where this comes from""#)
-    .about("Where the system is described.")
+    .about("The document or the code on which the model is based.")
     .takes(words);
 
 pub(super) const REQUIRE: Key = key("require", r#"["stale-overwrite", "lost-update"]"#)
-    .about("The properties whose violation fails a check. All others are notes.")
+    .about("The properties whose violation fails a check. Violations of other properties are \
+         only reported.")
     .takes(|| json!({ "type": "array", "items": words(), "minItems": 1 }));
 
 pub(super) const ACCEPT: Key = key("accept", r#"["stale-overwrite", "false-rejection"]"#)
@@ -42,10 +43,11 @@ pub(super) const ACCEPT: Key = key("accept", r#"["stale-overwrite", "false-rejec
 
 pub(super) const ACCEPT_WHEN: &[Key] = &[
     key("properties", r#"["stale-overwrite"]"#)
-        .about("The properties that are accepted.")
+        .about("The properties whose violation is accepted.")
         .takes(|| json!({ "type": "array", "items": words() })),
     key("when", r#"{ fencing = "cas" }"#)
-        .about("The settings that the configuration must have, with the keys of `--set`.")
+        .about("The violations are accepted only if the configuration has these settings. The \
+             keys are the same as for `--set`.")
         .takes(|| json!({ "type": "object" })),
 ];
 
@@ -54,21 +56,23 @@ pub(super) const TIME: Key = key("time", "[time]")
     .takes(|| table(times::KEYS, &["step"]));
 
 pub(super) const GAP: Key = key("gap", r#""1m""#)
-    .about("In a timed model, the shortest time from the end of a pause to the next one of the same thread.")
+    .about("In a timed model, the shortest time from the end of a pause to the next pause of \
+         the same thread.")
     .takes(words);
 
 /// Unlike the other top-level keys, `format` cannot be overridden.
 pub(super) const FORMAT: Key<()> = key("format", "9")
-    .about("The file format. A release that is older than this format refuses the file.");
+    .about("The version of the file format. A release of Fencepost that is older than this \
+         format rejects the file.");
 
 pub(super) const VARIANTS: Key<()> =
-    key("variant", "[[variant]]").about("Named sets of overrides with expected verdicts.");
+    key("variant", "[[variant]]").about("Named sets of settings, each with the results that are expected for these settings.");
 
 pub(super) const VARIANT_NAME: Key<()> =
     key("name", r#""fenced""#).about("The name of the variant.");
 
 pub(super) const VARIANT_SUMMARY: Key = key("summary", r#""what is different, in one line""#)
-    .about("What is different, in one line.")
+    .about("A one-line description of what is different in this variant.")
     .takes(words);
 
 pub(super) const KIND: Key = key("kind", r#""configurable""#)

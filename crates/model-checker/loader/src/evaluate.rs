@@ -32,7 +32,7 @@ pub(super) fn field(field: &Field<'_>, parameters: &mut [Parameter]) -> Result<A
     match &field.node.value {
         Value::Whole(number) => Ok(Amount::number(*number)),
         Value::Text(text) => expression(text, parameters).map_err(|why| {
-            let title = format!("{} has no value", quoted(&field.path));
+            let title = format!("{} cannot be evaluated", quoted(&field.path));
             SpecError::at(&field.node.place, title, why.what).help(why.help)
         }),
         _ => Err(field.must_be("a whole number, or a parameter in quotes")),
@@ -64,7 +64,7 @@ fn evaluate(
     let value = evaluator.sum()?;
     match evaluator.tokens.first() {
         None => Ok(value),
-        Some(token) => Err(error(format!("{} is out of place", quoted(token)))),
+        Some(token) => Err(error(format!("{} is not expected at this place in the expression", quoted(token)))),
     }
 }
 
@@ -103,7 +103,7 @@ impl<'a> Relation<'a> {
         }
         let relation = Relation { sides, signs };
         if relation.parameters().next().is_none() {
-            return Err(error("it names no parameter"));
+            return Err(error("the rule does not mention any parameter"));
         }
         Ok(relation)
     }
@@ -163,7 +163,7 @@ fn tokens(text: &str) -> Result<Vec<String>, EvalError> {
             1
         } else {
             return Err(error(format!(
-                "{} is out of place",
+                "{} is not expected at this place in the expression",
                 quoted(&first.to_string())
             )));
         };
@@ -192,7 +192,7 @@ fn literal(text: &str) -> Result<Amount, EvalError> {
         return duration::parse(text).map(Amount::duration).map_err(error);
     }
     let number = Fraction::parse(text).map(Amount::Number);
-    number.ok_or_else(|| error(format!("{} is malformed or too large", quoted(text))))
+    number.ok_or_else(|| error(format!("{} is not a valid number, or is too large", quoted(text))))
 }
 
 /// The length of the word at the start.
@@ -233,21 +233,21 @@ impl Evaluator<'_> {
 
     fn atom(&mut self) -> Result<Amount, EvalError> {
         let Some((token, rest)) = self.tokens.split_first() else {
-            return Err(error("an operand is missing at the end"));
+            return Err(error("a number or a parameter is missing at the end"));
         };
         self.tokens = rest;
         match token.as_str() {
             "(" => self.in_parentheses(),
             name if name.starts_with(|c: char| c.is_ascii_alphabetic()) => self.parameter(name),
             number if number.starts_with(|c: char| c.is_ascii_digit()) => literal(number),
-            sign => Err(error(format!("{} is out of place", quoted(sign)))),
+            sign => Err(error(format!("{} is not expected at this place in the expression", quoted(sign)))),
         }
     }
 
     fn in_parentheses(&mut self) -> Result<Amount, EvalError> {
         self.depth += 1;
         if self.depth > MAX_DEPTH {
-            return Err(error("it has too many parentheses"));
+            return Err(error("the parentheses are nested too deeply"));
         }
         let value = self.sum()?;
         self.depth -= 1;
@@ -269,7 +269,7 @@ impl Evaluator<'_> {
     fn unknown(&self, name: &str) -> EvalError {
         let names = || self.parameters.iter().map(|known| known.name.as_str());
         let known = if self.parameters.is_empty() {
-            "the file has no `[parameter]`".to_string()
+            "the file has no `[parameter]` table".to_string()
         } else {
             format!("the parameters are {}", listed(names(), "and"))
         };
@@ -354,8 +354,8 @@ mod tests {
             ("1.2.3", "malformed"),
             ("ttl / 0", "divides by zero"),
             ("(1", "`)` is missing"),
-            ("1 2", "out of place"),
-            ("ttl = 1", "out of place"),
+            ("1 2", "not expected at this place"),
+            ("ttl = 1", "not expected at this place"),
             ("fast", "not a number"),
             ("9223372036854775807 + 1", "too large"),
             ("99999999999999999999", "too large"),

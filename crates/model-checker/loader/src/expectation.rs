@@ -95,7 +95,7 @@ pub(super) fn read(
         if let Some(reason) = model.and_then(|model| model.reason_to_skip(id)) {
             let title = format!("`{id}` does not apply to this variant");
             impossible.push(
-                SpecError::at(&entry.key_place, title, "nothing to expect")
+                SpecError::at(&entry.key_place, title, "a property that is not checked cannot have an expected result")
                     .note(reason)
                     .help([Help::new(Change::Remove, "leave it out", &[&entry.key])]),
             );
@@ -161,7 +161,8 @@ fn verdict(
     field.choice(&words).map_err(|error| {
         error.help(match entry.node.text() {
             Some("reached") => Some(Help::replace(
-                "this property is not a goal, so write `{}`",
+                "`reached` is only for a property that asks whether a situation can occur, so \
+                 write `{}`",
                 &["violated"],
             )),
             _ => None,
@@ -182,15 +183,15 @@ fn within_bounds(
     match verdict {
         ExpectedVerdict::Proved if !none => Err(SpecError::at(
             place,
-            "this variant has bounds, and nothing is proved beyond them",
-            "a search can only prove it within bounds",
+            "this variant has bounds, so a property cannot be proved without them",
+            "the search can prove this property only within the bounds",
         )
         .note(format!("the bounds are: {}", bounds.known.join("; ")))
         .help([write_instead(ExpectedVerdict::ProvedWithinBounds)])),
         ExpectedVerdict::ProvedWithinBounds if none && bounds.complete => Err(SpecError::at(
             place,
             "this variant has no bounds",
-            "a search proves it for executions of every length",
+            "a proof of this property covers executions of every length",
         )
         .help([write_instead(ExpectedVerdict::Proved)])),
         _ => Ok(()),

@@ -186,7 +186,7 @@ pub fn files(path: &Path) -> Result<Vec<PathBuf>, SpecError> {
         io::ErrorKind::NotFound => {
             SpecError::new("there is no such file or directory").in_file(path.display().to_string())
         }
-        _ => SpecError::new("it cannot be read")
+        _ => SpecError::new("the file or directory cannot be read")
             .in_file(path.display().to_string())
             .note(error.to_string()),
     };
@@ -196,10 +196,11 @@ pub fn files(path: &Path) -> Result<Vec<PathBuf>, SpecError> {
     let mut files = Vec::new();
     collect(path, &mut files).map_err(unreadable)?;
     if files.is_empty() {
-        return Err(SpecError::new("the directory has no code in it")
+        return Err(SpecError::new("the directory does not contain any code to format")
             .in_file(path.display().to_string())
             .note(
-                "code is in model files (`.toml`) with services or clients, and in `.lock` files",
+                "only `.lock` files, and model files (`.toml`) with services or clients, \
+                 contain code",
             ));
     }
     files.sort();

@@ -54,7 +54,7 @@ impl IgnoredOption {
             let error = SpecError::at(
                 &variant.settings[index].key_place,
                 option.summary(),
-                "it changes nothing",
+                "this setting does not change anything",
             );
             Some(error.help([option.way_out()]))
         };
@@ -191,13 +191,13 @@ impl IgnoredOption {
         ignored(winners).filter(|_| has_no_effect)
     }
 
-    /// "`pause` has NO EFFECT, because `adversary.worker.pauses` wins".
+    /// "`pause` has NO EFFECT, because `adversary.worker.pauses` takes precedence".
     #[must_use]
     pub fn summary(&self) -> String {
         let reason = match &self.winners[..] {
             [] => "nothing in this configuration depends on it".to_owned(),
-            [winner] => format!("`{winner}` wins"),
-            winners => format!("{} win", listed(winners, "and")),
+            [winner] => format!("`{winner}` takes precedence"),
+            winners => format!("{} take precedence", listed(winners, "and")),
         };
         format!("`{}` has NO EFFECT, because {reason}", self.key)
     }

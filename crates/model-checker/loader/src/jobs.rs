@@ -64,7 +64,8 @@ pub fn harms<'a>(properties: impl IntoIterator<Item = &'a PropertyId>) -> Harms 
 #[must_use]
 pub fn not_a_model() -> SpecError {
     SpecError::new("this command needs a model, and jobs cannot be turned into a model")
-        .note("a model cannot express the rule that judges jobs; `check`, `explore` and `run` accept them")
+        .note("only `check`, `explore` and `run` accept jobs, because a model cannot express \
+             the rule that decides whether a job is safe")
         .help(["docs/examples/job-with-a-branch.toml shows how to write a job as an ordinary model"])
 }
 
@@ -86,10 +87,11 @@ const KEYS: &[Key] = &[
         .about("The jobs, each as a trigger and its steps.")
         .takes(|| array(words())),
     key(CLIENTS, "3")
-        .about("The number of workers. Default: 2 or as many as the jobs need, and then one more within a small limit.")
+        .about("The number of workers. By default, Fencepost checks 2 workers, or as many as \
+             the jobs need, and then tries one more worker in a search with a small limit.")
         .takes(|| json!({ "type": "integer", "minimum": 2, "maximum": MAX_CLIENTS })),
     key(ONLY_FAULT, r#"["lost-lock", "crash"]"#)
-        .about("The faults that can happen. Default: all.")
+        .about("The faults that can happen. By default, all faults can happen.")
         .takes(
             || json!({ "anyOf": [words(), array(one_of(fault_words().map(|(word, _)| word)))] }),
         ),
@@ -99,20 +101,21 @@ const KEYS: &[Key] = &[
 
 const LOCK_KEYS: &[Key] = &[
     key("model", r#""lease""#)
-        .about("A lock of the catalogue, or the path of a model file.")
+        .about("The name of a lock in the catalogue, or the path of a model file.")
         .takes(words),
     key("variant", r#""defaults""#)
         .about("A variant of that model.")
         .takes(words),
     key("set", r#"{ ttl = "30s", work = "20s" }"#)
-        .about("The lock's settings, with the keys of `--set`.")
+        .about("The settings of the lock. The keys are the same as for `--set`.")
         .takes(|| json!({ "type": "object" })),
 ];
 
 pub(crate) fn all_keys() -> Vec<Key> {
     let others = [
         key(LOCK, r#"{ model = "lease", set = { ttl = "30s" } }"#)
-            .about("The real lock. The report says which faults lose it.")
+            .about("The lock that the jobs really use. The report then says which faults make a \
+                 worker lose this lock.")
             .takes(|| json!({ "anyOf": [words(), table(LOCK_KEYS, &["model"])] })),
         common::FORMAT.takes(|| number(&FORMATS)),
         common::VARIANTS.takes(|| array(table(keys::VARIANT, &["name"]))),
@@ -150,10 +153,11 @@ pub fn option(lines: &[String]) -> Override {
 /// Applies one setting to a file of jobs. `layer` says where the setting comes from, such as a variant or an option.
 pub(crate) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
     if !is_key(&entry.key) {
-        let title = format!("jobs have no setting {}", quoted(&entry.key));
+        let title = format!("{} is not a setting of jobs", quoted(&entry.key));
         let error = SpecError::at(&entry.key_place, title, "unknown key");
         let typo = did_you_mean(&entry.key, KEYS.iter().map(|known| known.name));
-        let lock = "a duration belongs to a lock; name one, as in `fencepost check LOCK --job …`";
+        let lock = "durations are settings of a lock, so to set a duration, name the lock, as \
+             in `fencepost check LOCK --job …`";
         return Err(error.help([typo.unwrap_or(lock.into())]));
     }
     let mut entry = entry.clone().in_layer(layer);
@@ -264,7 +268,7 @@ pub(crate) fn design(fields: &Fields<'_>) -> Result<Design, SpecError> {
     if let Some(field) = fields.optional(ONLY_FAULT) {
         faults = named_faults(&field)?;
         if !faults.iter().all(|fault| possible.contains(fault)) {
-            return Err(field.error("has `redelivery`, which needs a job that runs `on message`"));
+            return Err(field.error("includes `redelivery`, but that fault needs a job that runs `on message`"));
         }
     }
     Ok(Design {

@@ -48,12 +48,14 @@ pub(super) const TOP: &[Key] = &[
     common::SUMMARY,
     common::SOURCE,
     key("bounds", r#"["at most 2 rounds for each client"]"#)
-        .about("The bounds that qualify every proof, one phrase each.")
+        .about("The limits that the model assumes, each as a phrase. They turn every result of \
+             `proved` into `proved within bounds`.")
         .takes(|| array(words())),
     common::REQUIRE,
     common::ACCEPT,
     key("fair-polling", "true")
-        .about("For `starvation`, assume that a poller eventually wins a lock that is free infinitely often.")
+        .about("For `starvation`, assume that a client that polls for the lock eventually gets \
+             it, if the lock becomes free again and again forever.")
         .takes(boolean),
     key("limit", "[[limit]]")
         .about("The values that the real system accepts for the parameters.")
@@ -66,7 +68,7 @@ pub(super) const LIMIT: &[Key] = &[
         .about("A comparison of parameters and constants, with `<`, `<=`, `=`, `>=` or `>`.")
         .takes(words),
     key("reason", r#""the server rejects any other TTL""#)
-        .about("What the real system does beyond the limit.")
+        .about("What the real system does with values that break the limit.")
         .takes(words),
     key("when", r#""keep-alive""#)
         .about("A parameter that must be `true` for the limit to apply.")
@@ -74,11 +76,15 @@ pub(super) const LIMIT: &[Key] = &[
 ];
 
 pub(super) const NETWORK: Key = key("network", "[network]")
-    .about("Message delivery (`delay`, `under-way`, `reorder`), globally or per service; message faults (`loss`, `lost-answers`, `duplicates`), also per operation; and `partition`.")
+    .about("How messages are delivered (`delay`, `under-way`, `reorder`), for all services or \
+         for one service. Which faults they can have (`loss`, `lost-answers`, `duplicates`), \
+         which can also be set for one operation. Whether the network can split (`partition`).")
     .takes(any_table);
 
 pub(super) const PACE: Key = key("pace", r#""any""#)
-    .about("How long a step takes (default: at most one tick). `any`: it may be slow without counting as a fault. `lockstep`: exactly one tick.")
+    .about("How long a step takes. By default, it takes at most one tick. With `any`, a step \
+         may be slow, and this does not count as a fault. With `lockstep`, it takes exactly one \
+         tick.")
     .takes(|| one_of(Pace::ALL.map(Pace::word)));
 
 pub(super) const CRASH: Key = key("crash", "1")
@@ -91,16 +97,19 @@ pub(super) const RESTART: Key = key("restart", "1")
 
 const TABLES: &[Key] = &[
     key("parameter", "[parameter]")
-        .about("Constants of a check: numbers, durations, yes or no, or one of several words.")
+        .about("The constants of the model. Each is a number, a duration, `true` or `false`, or \
+             one word from a list.")
         .takes(|| named(parameter())),
     key("storage", "[storage]")
         .about("How `--storage` replaces the model's own store.")
         .takes(|| table(crate::storage::table::KEYS, &[])),
     key("service", "[service.lock]")
-        .about("Servers with the same state and operations.")
+        .about("The services. A service is a group of servers that have the same variables and \
+             operations.")
         .takes(|| named(service_schema())),
     key("client", "[client.worker]")
-        .about("The kinds of clients and their code. A model with actions needs none.")
+        .about("The kinds of clients and their code. A model whose services have actions does \
+             not need clients.")
         .takes(|| named(table(&client(None), &[]))),
     key("node", "[node.host]")
         .about("Variables that all clients on a node share.")
@@ -111,10 +120,11 @@ const TABLES: &[Key] = &[
         .takes(clock),
     common::TIME,
     key("adversary", "[adversary]")
-        .about("The allowed faults.")
+        .about("The faults that can happen.")
         .takes(adversary),
     key("property", "[property.my-invariant]")
-        .about("Invariants, reachability goals and response properties.")
+        .about("Your own properties: a condition that must always be true, a situation that \
+             must be reachable, or a condition that must follow another condition.")
         .takes(|| named(property())),
     common::VARIANTS.takes(|| array(table(VARIANT, &["name"]))),
 ];
@@ -125,7 +135,8 @@ pub(super) const VARIANT: &[Key] = &[
     common::VARIANT_SUMMARY,
     common::KIND,
     common::SET
-        .about("The overrides: parameters, and other keys with their whole dotted name.")
+        .about("The settings that the variant changes. Write a parameter by its name, and any \
+             other key by its full dotted name.")
         .takes(any_table),
     common::EXPECT.takes(|| common::expectations(true)),
 ];
@@ -133,14 +144,15 @@ pub(super) const VARIANT: &[Key] = &[
 /// Keys of a parameter that is written as a table.
 pub(super) const CHOICE: &[Key] = &[
     key("value", r#""off""#)
-        .about("The value, one of the words if there are any.")
+        .about("The value of the parameter. If `one-of` is given, the value must be one of its words.")
         .takes(|| json!({ "type": ["number", "boolean", "string"] })),
     key("one-of", r#"["off", "on"]"#)
         .about("The allowed words.")
         .takes(|| json!({ "type": "array", "items": words(), "minItems": 1 })),
     key("configurable", "false")
         .about(
-            "`false` if it is not a setting of the real system. `margin` says so beside a remedy.",
+            "Write `false` if the parameter is not a setting of the real system. `margin` then \
+             says so when it suggests changing the parameter.",
         )
         .takes(boolean),
 ];
@@ -158,10 +170,10 @@ pub(super) const SERVICE: &[Key] = &[
 /// Keys of `[client.NAME]` that are not about its code.
 pub(super) const CLIENT: &[Key] = &[
     key("copies", r#"["A", "B"]"#)
-        .about("The number of copies, or their names.")
+        .about("The number of clients of this kind, or a list of their names.")
         .takes(copies),
     key("on", r#""host""#)
-        .about("The node that its copies share.")
+        .about("The node (machine) on which all clients of this kind run.")
         .takes(words),
     PACE,
 ];
@@ -172,7 +184,7 @@ pub(super) const CODE: &[Key] = &[
         .about("The code, between `'''` and `'''`.")
         .takes(words),
     key("file", r#""my.lock""#)
-        .about("A code file, relative to this file.")
+        .about("The path of a file that contains the code, relative to this file.")
         .takes(words),
     key("use", r#""library/store""#)
         .about("A library component.")
@@ -185,25 +197,25 @@ pub(super) const NODE: &[Key] = &[CODE[0], CODE[1]];
 /// Keys of `[property.NAME]`.
 pub(super) const PROPERTY: &[Key] = &[
     key("summary", r#""a one-line description""#)
-        .about("The sentence that reports show.")
+        .about("The description of the property that reports show.")
         .takes(words),
     key("always", r#""(count c in client: c holds) <= 1""#)
         .about("A condition that must be true in every state.")
         .takes(words),
     key("reachable", r#""A holds""#)
-        .about("A condition that must be true in some state.")
+        .about("A condition that must be true in at least one state that the model can reach.")
         .takes(words),
     key("for-each", r#""c in client""#)
         .about("A variable that `whenever` and `eventually` share, and its range.")
         .takes(words),
     key("whenever", r#""lock.owner is nobody""#)
-        .about("The condition that requires a response.")
+        .about("Whenever this condition is true, the condition in `eventually` must follow.")
         .takes(words),
     key("eventually", r#""some c in client: c holds""#)
-        .about("The condition that must then become true.")
+        .about("The condition that must become true after the condition in `whenever`.")
         .takes(words),
     key("within", "10")
-        .about("The deadline of the response, in ticks or with a unit.")
+        .about("The time within which `eventually` must become true, in ticks or with a unit.")
         .takes(|| number_or_expression(&WITHIN)),
 ];
 
@@ -219,7 +231,7 @@ pub(super) const PAUSES: &[Key] = &[
         .takes(|| number_or_expression(&range::PAUSE_LENGTH)),
     common::GAP,
     key("of", r#"["A"]"#)
-        .about("Who may be paused: kinds of clients, clients, nodes, threads.")
+        .about("The kinds of clients, clients, nodes or threads that can be paused.")
         .takes(|| json!({ "anyOf": [words(), array(words())] })),
 ];
 
@@ -244,8 +256,8 @@ pub(super) const PARTITION_LENGTH: RangeInclusive<u16> = 1..=1000;
 pub(super) const CLOCK: &[Key] = &[
     key("offset", "3")
         .about(
-            "The maximum skew in ticks; a list of possible offsets from real time; or \
-             `any`, where no code reads a clock.",
+            "The maximum clock skew in ticks, or a list of the possible offsets from real time. \
+             `any` is allowed if no code reads a clock.",
         )
         .takes(offsets),
     key("rate", r#"["7/8", "1", "9/8"]"#)

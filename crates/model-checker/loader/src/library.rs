@@ -58,7 +58,7 @@ pub(super) const EXPIRY: ComponentParameter = ComponentParameter {
 const fn fencing(example: &'static str, one_of: &'static [&'static str]) -> ComponentParameter {
     ComponentParameter {
         key: key("fencing", example)
-            .about("The rule by which it refuses writes.")
+            .about("The rule by which the store rejects writes.")
             .takes(words),
         one_of,
         default: None,

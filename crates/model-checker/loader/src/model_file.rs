@@ -324,7 +324,8 @@ impl ModelFile {
             None => "or pass `--set time.step=10ms`".to_owned(),
         };
         let of_storage = (needs_step(&errors) && self.is_valid_with_storage(overrides))
-            .then_some("or pass `--storage sql` or `--job`, without a variant, to check the client as it ships");
+            .then_some("or pass `--storage sql` or `--job`, without a variant, to check the \
+                 client in its default configuration");
         let attributed = errors.iter().cloned().map(|error| {
             let ways = [flag.as_str()].into_iter().chain(of_storage);
             let help = Vec::from_iter(ways.filter(|_| error.has_cause(Cause::NeedsStep)));
@@ -467,7 +468,7 @@ impl ModelFile {
         ))
         .in_file(&self.origin);
         if self.variants.is_empty() {
-            error.note("it has no variants at all")
+            error.note("this model does not define any variants")
         } else {
             error
                 .note(format!("its variants are {}", listed(names(), "and")))

@@ -91,17 +91,17 @@ impl PartialOption {
         (!winners.is_empty()).then_some(PartialOption { key, winners })
     }
 
-    /// Describes where the option does not apply, such as "NOT for worker, where `adversary.worker.pauses` wins".
+    /// Describes where the option does not apply, such as "NOT applied to worker, where `adversary.worker.pauses` takes precedence".
     #[must_use]
     pub fn exception(&self) -> String {
         format!(
-            "NOT for {}, where {} {}",
+            "NOT applied to {}, where {} {}",
             joined(self.winners.values().cloned().collect(), "and"),
             listed(self.winners.keys(), "and"),
             if self.winners.len() == 1 {
-                "wins"
+                "takes precedence"
             } else {
-                "win"
+                "take precedence"
             }
         )
     }

@@ -31,11 +31,11 @@ impl Model {
         let code = &self.program.codes[code];
         let error = SpecError::at(
             &self.sources[usize::from(code.source)].place(&code.spans[usize::from(pc)]),
-            "which lock may it keep `indefinitely`?",
-            "its client can hold several",
+            "`indefinitely` does not say which lock the client may keep",
+            "this client can hold several locks",
         );
         Some(error.help([format!(
-            "name the lock, as in `indefinitely {}`; separate several with commas",
+            "name the lock, as in `indefinitely {}`; separate several locks with commas",
             self.program.locks[lock].name
         )]))
     }
@@ -45,9 +45,10 @@ impl Model {
         let error = SpecError::at(
             &self.sources[usize::from(code.source)].place(&code.spans[line]),
             "a handler cannot wait for the timeout of a lost call",
-            "it must finish in one step",
+            "a handler must finish in one step",
         );
-        Some(error.help(["let a thread make the call, or remove `within` if it fails at once"]))
+        Some(error.help(["make the call from a thread instead, or remove `within` if a lost \
+             call fails immediately"]))
     }
 
     /// `call` of `library/api` takes a job. With the lock's token, every attempt would be a new one.
@@ -70,7 +71,7 @@ impl Model {
             })?;
             Some(self.sources[usize::from(code.source)].place(&code.spans[line]))
         })?;
-        let error = SpecError::at(&place, "`call` takes the job", "this is the lock's token");
-        Some(error.help(["to send it as the idempotency key, use `call-with-key(job, token)`"]))
+        let error = SpecError::at(&place, "the argument of `call` must be the job", "this argument is the lock's token");
+        Some(error.help(["to send the token as the idempotency key, use `call-with-key(job, token)`"]))
     }
 }

@@ -202,7 +202,7 @@ fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
             return Err(SpecError::at(
                 &entry.key_place,
                 "this model has no fencing rule",
-                "nothing to set",
+                "there is no rule that this setting could change",
             )
             .help([
                 match (
@@ -220,7 +220,7 @@ fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
         (None, _) => {
             let names = stores.iter().map(|store| format!("{}.fencing", store.key));
             let title = "this model has more than one fencing rule";
-            let error = SpecError::at(&entry.key_place, title, "the service must be named");
+            let error = SpecError::at(&entry.key_place, title, "this setting does not say which service it is for");
             let names = listed(names, "or");
             return Err(error.help([format!("set {names}")]));
         }
@@ -356,14 +356,14 @@ pub(super) fn put(
 
 fn no_table(path: &[&str], key: &str, entry: &Entry) -> SpecError {
     let path = path.join(".");
-    let title = format!("`{path}` is one value here and has no {}", quoted(key));
+    let title = format!("`{path}` is a single value in this model, so it does not have the key {}", quoted(key));
     let both = if entry.key_place.is_argument() {
-        format!("set both at once: --set '{path}={{count=1,length=14}}'")
+        format!("set the whole table instead: --set '{path}={{count=1,length=14}}'")
     } else {
-        format!("set both at once: \"{path}\" = {{ count = 1, length = 14 }}")
+        format!("set the whole table instead: \"{path}\" = {{ count = 1, length = 14 }}")
     };
     let help = path.ends_with("pauses").then_some(both);
-    SpecError::at(&entry.key_place, title, "only a table has it").help(help)
+    SpecError::at(&entry.key_place, title, "this key exists only in a table").help(help)
 }
 
 /// Every client and kind of client, and the keys of each that can be set.
@@ -438,9 +438,10 @@ fn no_client(
     }
     let title = format!("client {} has no key {}", quoted(client_name), quoted(key));
     let label = if keys.is_empty() {
-        "it has no parameters of its own; its kind has".to_string()
+        "this client does not have parameters of its own; set the key for its kind of client \
+         instead".to_string()
     } else {
-        format!("it has {}", listed(&keys, "and"))
+        format!("its keys are {}", listed(&keys, "and"))
     };
     SpecError::at(&entry.key_place, title, label).help(did_you_mean(key, keys))
 }
@@ -460,7 +461,7 @@ fn unknown(root: &Node, entry: &Entry) -> SpecError {
     let (services, clients): (Vec<_>, Vec<_>) =
         (names("service").collect(), names("client").collect());
     let of_faults = faults::all(&services, &clients);
-    let title = format!("this model has no key {} to set", quoted(&entry.key));
+    let title = format!("this model does not have a key {} that can be set", quoted(&entry.key));
     let end = format!(".{}", entry.key);
     let all = || settable.iter().chain(&of_faults);
     let full: Vec<_> = all()
@@ -484,7 +485,8 @@ fn unknown(root: &Node, entry: &Entry) -> SpecError {
         )
         .note(format!("the keys are {}", listed(&settable, "and")))
         .note(format!(
-            "the fault keys are {}; for a single target, for example `adversary.{}.crash`",
+            "the keys for faults are {}; to set a fault for only one client or service, add its \
+             name, as in `adversary.{}.crash`",
             listed(faults::all(&[], &[]), "and"),
             clients.first().unwrap_or(&"NAME")
         ))

@@ -69,7 +69,7 @@ impl Properties for Design {
 
     fn reason_to_skip(&self, id: PropertyId) -> Option<String> {
         let Some(harm) = Harm::named(id.name()) else {
-            return Some("jobs have no such property".to_owned());
+            return Some("this property does not apply to jobs".to_owned());
         };
         self.why_inapplicable(harm).map(String::from)
     }
@@ -88,7 +88,7 @@ impl Model {
         let reason = property.not_asked(&self.program)?;
         let is_off = property == Property::FalseRejection && self.fencing() == Some(Fencing::Off);
         Some(if is_off {
-            "with fencing `off` the resource refuses nothing".to_string()
+            "with fencing `off`, the resource never rejects a request".to_string()
         } else {
             reason
         })

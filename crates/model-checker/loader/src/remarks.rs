@@ -43,7 +43,7 @@ pub(crate) fn worded(
             }
             RemarkKind::Steps(nanos) if Some(nanos) == step => {}
             RemarkKind::Steps(nanos) => {
-                let meaning = format!("it counts steps, and means {}", duration::format(nanos));
+                let meaning = format!("without a unit, this number counts steps, so it means {}", duration::format(nanos));
                 let error =
                     SpecError::at(&source.place(&span), format!("{text} has no unit"), meaning);
                 omissions.push(error.help(["add the unit, such as `s` or `ms`, or use a parameter that each timed variant sets"]));
@@ -63,15 +63,16 @@ pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Sp
     };
     let mark = program.marked_watchdog().map(|(site, worker)| {
         let label = format!(
-            "it excuses renewals after {} has hung or ended",
+            "it allows this thread to keep renewing the lock after {} has hung or ended",
             name(worker)
         );
         SpecError::at(
             &place(site, None),
-            "this mark can hide a leaked lock",
+            "this `indefinitely` can hide a lock that is never released",
             label,
         )
-        .help(["remove it, and mark the work if that may last for ever"])
+        .help(["remove this `indefinitely`; if the work itself may last forever, write \
+             `indefinitely` in the code of the work"])
     });
     let mut omissions = Vec::from_iter(mark);
     for (&site @ (code, _, lock), why) in &program.annotations.work.unclear {
@@ -80,29 +81,33 @@ pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Sp
             .as_ref()
             .map_or_else(|| name(code), |it| quoted(&it.name));
         let lock = &program.locks[lock].name;
-        let no_work = || "this `under` begins no work".to_owned();
+        let no_work = || "this `under` does not start any work under the lock".to_owned();
         let (title, label, help) = match why {
             Unclear::Background => (
                 no_work(),
-                format!("the thread {thread} is `background`"),
-                "if it works under the lock, remove `background`, and otherwise remove this `under`".to_owned(),
+                format!("the thread {thread} is declared as `background`"),
+                "if the thread works under the lock, remove `background`; otherwise remove this \
+                 `under`".to_owned(),
             ),
             Unclear::NoHolder => (
                 no_work(),
-                "no client on its node has a `hold`".to_owned(),
-                "make this code a thread of the holder, or remove the `under` and state the exclusion as an invariant".to_owned(),
+                "no client on the same node has a `hold`".to_owned(),
+                "make this code a thread of the client that holds the lock, or remove the \
+                 `under` and check mutual exclusion with an `always` property".to_owned(),
             ),
             Unclear::SeveralHolders => (
                 no_work(),
-                "several clients on its node have a `hold`".to_owned(),
-                "make this code a thread of the holder that it works for".to_owned(),
+                "several clients on the same node have a `hold`, so it is unclear whose lock is \
+                 meant".to_owned(),
+                "make this code a thread of the client whose lock it relies on".to_owned(),
             ),
             Unclear::Unstated => (
                 format!("the thread {thread} does not say whether it works under `{lock}`"),
-                "its client can hold that lock while it runs".to_owned(),
+                "its client can hold that lock while this thread runs".to_owned(),
                 format!(
-                    "if it does, add `under {lock}` where that work begins and `drop {lock}` where it ends, and \
-                     otherwise move it to a client of its own, or declare it `background`"
+                    "if the thread relies on the lock, add `under {lock}` where that work \
+                     begins and `drop {lock}` where it ends; otherwise declare the thread as \
+                     `background`, or move it to a client of its own"
                 ),
             ),
         };

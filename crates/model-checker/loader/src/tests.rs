@@ -63,7 +63,7 @@ fn all_toml_errors_are_reported_in_order() {
             "6:1 `none` cannot be the name of a parameter",
             "8:32 `adversary.pauses.length` must be `any` or a whole number from 1 to 10000, not 0",
             "9:14 `adversary.lock.evict` must be `any`, `none` or a whole number from 0 to 1000, not -1",
-            "10:6 `lock` declares no fault `evidt`",
+            "10:6 `lock` does not declare a fault `evidt`",
             "11:8 `worker` has no thread `wrk`",
             "12:1 unknown key `woker` in `adversary`",
         ]
@@ -80,7 +80,7 @@ fn invalid_partitions_and_delays_are_rejected() {
         ),
         (
             "[network]\npartition = { between = [\"lokc\"], times = 1 }",
-            "3:26 there is nothing called `lokc` to separate",
+            "3:26 there is nothing named `lokc` that a partition could separate",
         ),
         (
             "[network]\npartition = { between = [\"worker\"], times = 1 }",
@@ -88,7 +88,7 @@ fn invalid_partitions_and_delays_are_rejected() {
         ),
         (
             "[network]\ndelay = \"any\"",
-            "3:9 an unbounded delay requires a bound on messages in flight",
+            "3:9 a delay without a maximum requires a limit on the number of messages in flight",
         ),
         (
             "[network]\ndelay = [1, \"any\"]",
@@ -129,7 +129,7 @@ fn invalid_clocks_are_rejected() {
         ("lokc.offset = 1", "3:1 unknown key `lokc` in `clock`"),
         (
             "lock.rate = \"fast\"",
-            "3:13 `clock.lock.rate` has no value",
+            "3:13 `clock.lock.rate` cannot be evaluated",
         ),
         (
             "rate = \"0/3\"",
@@ -141,10 +141,10 @@ fn invalid_clocks_are_rejected() {
         ),
         (
             "rate = []",
-            "`clock.rate` must be a list of one rate or a few",
+            "`clock.rate` must be a short list of at least one rate",
         ),
         ("jump = { ahead = 1 }", "3:8 `clock.jump` has no `times`"),
-        ("jump = { times = 1 }", "`clock.jump` needs a distance"),
+        ("jump = { times = 1 }", "`clock.jump` must say how far a clock can jump"),
         (
             "jump = { back = 1, times = \"any\" }",
             "3:1 the number of clock jumps must be bounded",
@@ -160,12 +160,12 @@ fn numbers_can_be_expressions() {
         ("\"wait-for + 1\"", None),
         ("\"majority\"", None),
         ("3", None),
-        ("4", Some("`service.lock.quorum` is 4, of 3")),
+        ("4", Some("`service.lock.quorum` is 4, but `servers` is only 3")),
         (
             "\"wait-for / 2\"",
-            Some("`service.lock.quorum` has no value"),
+            Some("`service.lock.quorum` cannot be evaluated"),
         ),
-        ("\"wait-fro\"", Some("`service.lock.quorum` has no value")),
+        ("\"wait-fro\"", Some("`service.lock.quorum` cannot be evaluated")),
         (
             "0",
             Some("`service.lock.quorum` must be a whole number from 1 to 64, not 0"),
@@ -194,7 +194,7 @@ fn code_sources_and_component_parameters_are_validated() {
         let text = long(&format!("[service.store]\n{service}"));
         errors(&text).join("\n")
     };
-    assert!(found("use = \"library/stroe\"").contains("3:7 the library has no `library/stroe`"));
+    assert!(found("use = \"library/stroe\"").contains("3:7 the library does not have `library/stroe`"));
     assert!(found("use = \"library/store\"").contains("`service.store` has no `fencing`"));
     assert!(
         found("use = \"library/store\"\nfencing = \"onn\"")
@@ -202,9 +202,9 @@ fn code_sources_and_component_parameters_are_validated() {
     );
     assert!(
         found("use = \"library/store\"\nfile = \"x\"\nfencing = \"on\"")
-            .contains("has more than one code source")
+            .contains("gives its code in more than one way")
     );
-    assert!(found("file = \"x.lock\"").contains("this model is not on disk"));
+    assert!(found("file = \"x.lock\"").contains("this model was not read from a file on disk"));
     assert!(found("servers = 2").contains("`service.store` has no `code`"));
     assert!(found("code = \"state\\n  x id\"").contains("3:20 expected `:`, found `id`"));
 }
@@ -390,7 +390,7 @@ fn unknown_override_keys_get_suggestions() {
             "servers=7",
             "did you mean `store.servers` or `lock.servers`?",
         ),
-        ("lock.cost=7", "this model has no key `lock.cost` to set"),
+        ("lock.cost=7", "this model does not have a key `lock.cost` that can be set"),
         ("worker.crash=1", "did you mean `adversary.worker.crash`?"),
         (
             "dealy=1",

@@ -75,15 +75,16 @@ pub(crate) fn undeclared(model: &Model) -> Vec<SpecError> {
     // Copies with their own parameters have the same text.
     threads.order_by(|it| (it.source, it.span.start));
     threads.dedup_by_key(|it| (it.source, it.span.start));
-    let otherwise = "if it only acquires, renews, watches or releases, write `{}`";
+    let otherwise = "if the thread only acquires, renews, watches or releases the lock, write `{}`";
     let errors = threads.iter().map(|it| {
         SpecError::at(
             &model.sources[it.source].place(&it.span),
             format!("does the thread `{}` work under the lock?", it.name),
-            "it can run without a `hold` of its own or of its starter",
+            "this thread can run without a `hold` in its own code or in the thread that starts it",
         )
         .help([
-            "if it does, add `under` where its work begins, and `drop` where it ends".into(),
+            "if the thread relies on the lock, add `under` where its work begins, and `drop` \
+             where it ends".into(),
             match it.as_background.as_str() {
                 UNNAMED => otherwise.replace("{}", UNNAMED).into(),
                 line => Help::replace(otherwise, &[line]),

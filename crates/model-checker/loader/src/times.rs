@@ -21,7 +21,7 @@ use crate::key::{Key, key, with_unit};
 
 /// Keys of `[time]`.
 pub(super) const KEYS: &[Key] = &[key("step", r#""10ms""#)
-    .about("The longest time that a ready thread takes for its next step.")
+    .about("The longest time that a thread takes for its next step when it is not waiting or paused.")
     .takes(with_unit)];
 
 /// The meaning of the times that have been read from one document.
@@ -80,7 +80,7 @@ impl Times {
                     "write for example `{}` or `{}`",
                     &[&format!("\"{number}s\""), &format!("\"{number}ms\"")],
                 );
-                Err(SpecError::at(&node.place, title, "the model sets `time.step`").help([help]))
+                Err(SpecError::at(&node.place, title, "durations need a unit, because the model sets `time.step`").help([help]))
             }
         }
     }
@@ -123,7 +123,7 @@ impl Times {
         let too_many = || {
             invalid(
                 field,
-                &format!("a model has at most {MAX_DURATIONS} distinct durations"),
+                &format!("a model can have at most {MAX_DURATIONS} distinct durations"),
             )
         };
         found.map(|(index, _)| index).ok_or_else(too_many)
@@ -153,9 +153,10 @@ impl Times {
             None => Ok(0),
             Some(field) if self.is_timed() => self.nanos(&field, parameters),
             Some(field) => {
-                let title = "a gap between pauses is not supported in ticks";
-                let help = "bound `count` instead; or set `time.step` and give durations a unit";
-                Err(SpecError::at(&field.node.place, title, "this model counts ticks").help([help]))
+                let title = "a `gap` between pauses needs a model with real durations";
+                let help = "limit the number of pauses with `count` instead, or set `time.step` \
+                     and give each duration a unit";
+                Err(SpecError::at(&field.node.place, title, "this model counts time in ticks").help([help]))
             }
         }
     }
@@ -215,7 +216,7 @@ pub(crate) fn needs_step(field: &Field<'_>) -> SpecError {
         "{} has a unit, which requires `time.step`",
         quoted(&field.path)
     );
-    SpecError::at(&field.node.place, title, "this model counts ticks")
+    SpecError::at(&field.node.place, title, "this model counts time in ticks")
         .help([duration::needs_step()])
 }
 

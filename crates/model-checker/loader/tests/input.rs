@@ -155,7 +155,7 @@ fn every_value_of_a_file_can_be_set() {
         ),
         (
             "property.son.within=5",
-            "this model has no key `property.son.within` to set",
+            "this model does not have a key `property.son.within` that can be set",
         ),
         ("format=4", "`format` cannot be overridden"),
     ] {

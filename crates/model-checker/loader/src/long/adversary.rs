@@ -150,7 +150,8 @@ fn of_thread(reader: &mut Reader<'_>, client: &str, entry: &Entry, path: String)
     if !threads.contains(&entry.key) {
         let title = format!("{} has no thread {}", quoted(client), quoted(&entry.key));
         let label = if threads.is_empty() {
-            "it names no threads; `pauses`, `crash` and `restart` apply to the whole client"
+            "this client does not have named threads; `pauses`, `crash` and `restart` apply to \
+             the whole client"
                 .to_string()
         } else {
             format!(
@@ -191,14 +192,14 @@ fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
     let source = &reader.decl.sources[usize::from(decl.source)];
     let declared: Vec<&str> = program_text::declared_faults(&source.code).collect();
     if !declared.contains(&entry.key.as_str()) {
-        let title = format!("{} declares no fault {}", quoted(&name), quoted(&entry.key));
+        let title = format!("{} does not declare a fault {}", quoted(&name), quoted(&entry.key));
         let label = if program_text::actions(&source.text).contains(&entry.key) {
-            "this is an action, which needs no entry here".to_string()
+            "this is an action, and an action can run without being listed here".to_string()
         } else if declared.is_empty() {
-            "it declares none; `crash` and `restart` are built in".to_string()
+            "the service does not declare any faults; `crash` and `restart` are built in".to_string()
         } else {
             let declared = listed(&declared, "and");
-            format!("it declares {declared}; `crash` and `restart` are built in")
+            format!("the service declares {declared}; `crash` and `restart` are built in")
         };
         let known = declared.iter().copied();
         let help = did_you_mean(&entry.key, known.chain(OWN_FAULTS));
@@ -379,7 +380,7 @@ fn unknown_target(reader: &Reader<'_>, word: &str, node: &Node) -> SpecError {
     let names = pausable(reader);
     let title = format!("there is nothing named {} to pause", quoted(word));
     let label = format!(
-        "there are {}; a thread is `CLIENT.THREAD`",
+        "you can pause {}; write a thread as `CLIENT.THREAD`",
         listed(&names, "and")
     );
     SpecError::at(&node.place, title, label).help(did_you_mean(word, names))

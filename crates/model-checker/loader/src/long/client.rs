@@ -29,9 +29,9 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let clients = reader.decl.clients.iter();
     let count: usize = clients.map(|client| client.copies.len()).sum();
     if count > MAX_CLIENTS {
-        let title = format!("a model has at most {MAX_CLIENTS} clients, not {count}");
-        let error = SpecError::at(&field.node.place, title, "too many of them");
-        let help = "use fewer copies: two or three clients show most defects";
+        let title = format!("a model can have at most {MAX_CLIENTS} clients, not {count}");
+        let error = SpecError::at(&field.node.place, title, "too many clients");
+        let help = "use fewer `copies`: two or three clients are enough to find most bugs";
         reader.errors.push(error.help([help]));
         // The resolver would only add that their threads and nodes are too many as well.
         reader.broken.lacks_code = true;
@@ -144,7 +144,7 @@ fn copy(
     let Some(named) = table.get("name") else {
         let title = format!("a copy in {} has no `name`", quoted(&field.path));
         let error = SpecError::at(&node.place, title, "`name` is missing");
-        let help = "for example { name = \"A\", length = 30 }";
+        let help = "give it a name, for example { name = \"A\", length = 30 }";
         reader.errors.push(error.help([help]));
         return None;
     };

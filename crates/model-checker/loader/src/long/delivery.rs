@@ -35,9 +35,10 @@ pub(super) fn read(reader: &mut Reader<'_>, entries: &[Entry]) {
     if let Some(service) = services.find(|it| it.delay.is_some_and(is_open))
         && let Some(entry) = delay_entry(entries, &service.name)
     {
-        let title = "an unbounded delay requires a bound on messages in flight";
+        let title = "a delay without a maximum requires a limit on the number of messages in flight";
         let error = SpecError::at(&entry.node.place, title, "`under-way` is missing");
-        let help = "write for example `under-way = 2`: the most messages in flight from one thread to one server";
+        let help = "add for example `under-way = 2`, which is the largest number of messages in \
+             flight from one thread to one server";
         reader.errors.push(error.help([help]));
     }
 }
@@ -95,7 +96,7 @@ fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, tab
 
 pub(super) fn needs_delay(entry: &Entry, table: &str) -> SpecError {
     let title = format!("{} requires a message delay", quoted(&entry.key));
-    let label = "here every call is answered at once";
+    let label = "without a delay, every call gets its response immediately";
     let help = format!("write for example `delay = [1, 2]` in `[{table}]`");
     SpecError::at(&entry.key_place, title, label).help([help])
 }
@@ -104,7 +105,8 @@ pub(super) fn needs_delay(entry: &Entry, table: &str) -> SpecError {
 fn unbounded_range(max: &Node) -> SpecError {
     let title = "the maximum delay must be a number of ticks";
     SpecError::at(&max.place, title, "`any` is not allowed here").help([
-        "write a number, as in `delay = [1, 8]`; or `delay = \"any\"` with `under-way = 2` for an unbounded delay",
+        "write a number, as in `delay = [1, 8]`; for a delay without a maximum, write `delay = \
+         \"any\"` and `under-way = 2`",
     ])
 }
 

@@ -82,7 +82,8 @@ fn number_or_flag(field: &Field<'_>) -> Result<Constant, SpecError> {
 fn a_choice(node: &Node) -> Option<String> {
     let word = node.text().filter(|_| node.whole().is_none())?;
     Some(format!(
-        "a word is one of a list: {{ value = \"{word}\", one-of = [\"{word}\", …] }}"
+        "to use a word as a value, list the allowed words: {{ value = \"{word}\", one-of = \
+         [\"{word}\", …] }}"
     ))
 }
 
@@ -117,7 +118,7 @@ fn words(field: &Field<'_>) -> Result<Vec<String>, SpecError> {
         let word = super::reader::name_at("a choice", word, &node.place)?;
         if words.contains(&word) {
             let title = format!("`{word}` appears twice in `{}`", field.path);
-            return Err(SpecError::at(&node.place, title, "a second time"));
+            return Err(SpecError::at(&node.place, title, "remove this duplicate"));
         }
         words.push(word);
     }

@@ -40,8 +40,8 @@ pub(super) fn component(
     let component = Component::named(name);
     if component.is_none() {
         let names = || COMPONENTS.into_iter().map(|component| component.name);
-        let title = format!("the library has no {}", quoted(name));
-        let label = format!("it has {}", listed(names(), "and"));
+        let title = format!("the library does not have {}", quoted(name));
+        let label = format!("the library has {}", listed(names(), "and"));
         reader
             .errors
             .push(SpecError::at(&used.node.place, title, label).help(did_you_mean(name, names())));
@@ -59,8 +59,8 @@ pub(super) fn code(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Option<u16> 
         let error = match given.get(1) {
             Some(second) => SpecError::at(
                 &second.node.place,
-                format!("{} has more than one code source", fields.described()),
-                "one of `code`, `file` and `use` is enough",
+                format!("{} gives its code in more than one way", fields.described()),
+                "use only one of `code`, `file` and `use`",
             ),
             None => fields.missing("code"),
         };
@@ -106,8 +106,8 @@ fn read_relative(directory: Option<&Directory>, field: &Field<'_>) -> Result<Sou
     let name = field.text()?;
     let Some(directory) = directory else {
         return Err(field
-            .must_be("left out: this model is not on disk")
-            .help(["put the code here: `code = '''`"]));
+            .must_be("left out, because this model was not read from a file on disk")
+            .help(["write the code in the model itself, with `code = '''`"]));
     };
     let path = directory.path.join(name);
     let content = directory.read(name).map_err(|error| {

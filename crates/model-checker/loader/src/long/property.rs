@@ -89,14 +89,14 @@ fn name(entry: &Entry, has_clients: bool) -> Result<String, SpecError> {
         return Ok(name);
     }
     let title = format!("there is already a property {}", quoted(&name));
-    Err(SpecError::at(&entry.key_place, title, "a built-in property").help(["choose another name"]))
+    Err(SpecError::at(&entry.key_place, title, "this is the name of a built-in property").help(["choose another name"]))
 }
 
 /// Returns the key that decides the kind of a property. Only the keys of a response property (`whenever`, `eventually`, `within`
 /// and `for-each`) can be combined.
 fn operator(fields: &Fields<'_>) -> Result<&'static str, SpecError> {
     const HELP: &str =
-        "a property has either `always`, or `reachable`, or `whenever` and `eventually`";
+        "give the property either `always`, or `reachable`, or both `whenever` and `eventually`";
     let keys = [
         "always",
         "reachable",
@@ -112,7 +112,7 @@ fn operator(fields: &Fields<'_>) -> Result<&'static str, SpecError> {
         (Some((first @ ("always" | "reachable"), _)), Some((second, entry))) => {
             let title = format!("`{second}` cannot be combined with `{first}`");
             let help = if second == "for-each" {
-                "use `all` or `some` in the condition"
+                "remove `for-each`, and use `all` or `some` in the condition instead"
             } else {
                 HELP
             };
@@ -138,7 +138,7 @@ fn parsed<T>(
     let source = Source::of_string(&field.node.place);
     let tree = parse(source.code()).map_err(|error| source.to_spec_error(&error))?;
     let index = u16::try_from(reader.sources.len())
-        .map_err(|_| field.must_be("left out: the model has too many conditions"))?;
+        .map_err(|_| field.must_be("left out, because the model has too many conditions"))?;
     reader.decl.sources.push(SourceCode {
         text: source.code().to_owned(),
         ..SourceCode::default()

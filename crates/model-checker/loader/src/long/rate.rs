@@ -36,7 +36,7 @@ pub(super) fn listed(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<R
         rates.iter().map(|rate| usize::from(rate.of)).sum()
     };
     if rates.is_empty() || phases > MAX_PHASES {
-        let allowed = "a list of one rate or a few, such as `[\"7/8\", \"1\", \"9/8\"]`";
+        let allowed = "a short list of at least one rate, such as `[\"7/8\", \"1\", \"9/8\"]`";
         reader.errors.push(field.must_be(allowed));
         return None;
     }
@@ -61,13 +61,13 @@ fn rate(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Rate> {
         let error = field
             .must_be("a rate such as `\"9/8\"` or `0.99`")
             .note(format!(
-                "a rate is positive, and its denominator is at most {}",
+                "a rate must be positive, and as a fraction its denominator can be at most {}",
                 range.end()
             ));
         let is_too_fine = is_timed && value.is_some_and(|it| it > 0.into());
         reader
             .errors
-            .push(error.help(is_too_fine.then_some("`drift = \"10ppm\"` takes finer values")));
+            .push(error.help(is_too_fine.then_some("for a smaller difference between clocks, use `drift`, as in `drift = \"10ppm\"`")));
     }
     rate
 }
@@ -122,7 +122,7 @@ pub(super) fn of_drift(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec
         .filter(|it| (0.into()..one).contains(it))
         .and_then(|it| one.minus(it).zip(one.plus(it)));
     let Some((slowest, fastest)) = ends else {
-        let allowed = "a fraction from 0 to below 100%, such as `\"1%\"` or `\"100ppm\"`";
+        let allowed = "a fraction that is at least 0 and less than 100%, such as `\"1%\"` or `\"100ppm\"`";
         reader.errors.push(field.must_be(allowed));
         return None;
     };
@@ -143,8 +143,10 @@ pub(super) fn of_drift(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec
                     .errors
                     .push(times::invalid(field, "it is too close to 100%")),
                 None => reader.errors.push(
-                    times::invalid(field, "in ticks, its denominator is at most 100")
-                        .help(["use whole percents, or set `time.step` and give durations a unit"]),
+                    times::invalid(field, "in a model that counts ticks, it must be a fraction \
+                         whose denominator is at most 100")
+                        .help(["use a whole percentage, or set `time.step` and give each \
+                             duration a unit"]),
                 ),
             }
             rates.map(Vec::from)

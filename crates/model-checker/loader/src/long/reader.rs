@@ -103,7 +103,7 @@ impl Reader<'_> {
         let number = self.fraction(field)?;
         let whole = number.whole().ok_or_else(|| match field.node.text() {
             Some(text) => {
-                let title = format!("{} has no value", quoted(&field.path));
+                let title = format!("{} cannot be evaluated", quoted(&field.path));
                 let cause = not_whole(number, text.contains('/'));
                 SpecError::at(&field.node.place, title, cause).help([NEVER_ROUNDED])
             }
@@ -208,7 +208,8 @@ pub(super) fn name_at(what: &str, name: &str, place: &Location) -> Result<String
         error.note("it is a reserved word")
     } else {
         error.note(format!(
-            "a name begins with a letter and has at most {} letters, digits, `_` and single hyphens",
+            "a name must begin with a letter, and can have at most {} characters, which are \
+             letters, digits, `_` and single hyphens",
             keys::MAX_NAME_LEN
         ))
     })

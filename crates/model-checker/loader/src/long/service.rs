@@ -23,9 +23,10 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     };
     let entries = reader.entries(&field);
     if let Some(entry) = entries.get(keys::MAX_SERVICES) {
-        let title = format!("a model has at most {} services", keys::MAX_SERVICES);
-        let error = SpecError::at(&entry.key_place, title, "one too many");
-        let help = "merge some services, or make identical ones the `servers` of one";
+        let title = format!("a model can have at most {} services", keys::MAX_SERVICES);
+        let error = SpecError::at(&entry.key_place, title, "this service exceeds the limit");
+        let help = "merge some services, or replace identical services by one service with \
+             several `servers`";
         reader.errors.push(error.help([help]));
     }
     for entry in entries.iter().take(keys::MAX_SERVICES) {
@@ -100,8 +101,8 @@ fn quorum(reader: &mut Reader<'_>, field: &Field<'_>, servers: u8) -> Option<u8>
     let number = reader.number(field, range::SERVERS)?;
     let quorum = u8::try_from(number).ok()?;
     if quorum > servers {
-        let title = format!("{} is {quorum}, of {servers}", quoted(&field.path));
-        let error = SpecError::at(&field.node.place, title, "nobody can ever hold the lock");
+        let title = format!("{} is {quorum}, but `servers` is only {servers}", quoted(&field.path));
+        let error = SpecError::at(&field.node.place, title, "no client could ever get the lock");
         reader.errors.push(error);
     }
     Some(quorum)
@@ -114,7 +115,8 @@ fn require_quorum(reader: &mut Reader<'_>, fields: &Fields<'_>, source: u16, ser
     if servers > 1 && promises && fields.optional("quorum").is_none() {
         let error = fields
             .missing("quorum")
-            .note("each of its servers grants the lock independently");
+            .note("each server of this service grants the lock independently, so the model must \
+                 say how many servers a client needs");
         reader.errors.push(error);
     }
 }

@@ -60,7 +60,7 @@ fn network(services: &[ServiceDecl], times: &Times) -> String {
         });
     }
     let each = services.iter().map(|service| match service.delay {
-        None => format!("{} is reached at once", service.name),
+        None => format!("no delay to and from {}", service.name),
         Some(delay) => format!(
             "{} to and from {}",
             describe_delay(delay, times),
@@ -168,7 +168,7 @@ fn crash(rule: &CrashDecl) -> String {
         } else {
             "restarts"
         };
-        format!("any {what} of {}", rule.of.join(", "))
+        format!("any number of {what} of {}", rule.of.join(", "))
     })
 }
 
@@ -183,6 +183,6 @@ fn partition(rule: &PartitionDecl, times: &Times) -> Vec<String> {
 fn loss(rule: &LossDecl) -> String {
     bounds::loss(rule).unwrap_or_else(|| {
         let (what, of) = bounds::lost(rule);
-        format!("any {what} of {of}")
+        format!("any number of {what}s of {of}")
     })
 }

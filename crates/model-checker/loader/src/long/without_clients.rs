@@ -37,15 +37,15 @@ pub(super) fn check(reader: &mut Reader<'_>, fields: &Fields<'_>) {
             match &item.node {
                 Item::Operation { name, .. } => reject(
                     &place(&name.span),
-                    "nothing can call this operation",
+                    "only a client can call this operation",
                     "make it an `action`",
                 ),
                 Item::State { fields, .. } => {
                     for field in fields.iter().filter(|it| is_monitored(&it.ty.node)) {
                         reject(
                             &place(&field.ty.span),
-                            "only clients hold locks and write data",
-                            "use an ordinary variable and a `[property.NAME]`",
+                            "this type is for locks and data that clients use",
+                            "use an ordinary variable and check it with a `[property.NAME]` table",
                         );
                     }
                 }
@@ -59,8 +59,8 @@ pub(super) fn check(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         let node = field.node.get("pauses").unwrap_or(field.node);
         reject(
             &node.place,
-            "only clients pause; an action can be late anyway",
-            "leave the pauses out",
+            "only clients can pause; an action can already run late without a pause",
+            "remove the pauses",
         );
     }
     let network = fields
@@ -70,8 +70,8 @@ pub(super) fn check(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     for entry in network.iter().filter(|it| it.key != super::partition::KEY) {
         reject(
             &entry.key_place,
-            "only the calls of clients use the network",
-            "keep the messages in a queue of the service",
+            "this setting applies only to the calls of clients",
+            "model the messages as a queue in the service",
         );
     }
 }

@@ -52,8 +52,8 @@ pub(crate) fn listed(
         }
     }
     if !required.is_empty() && required.iter().all(|id| accepted.contains(id)) {
-        let title = "every required property is accepted";
-        let error = SpecError::at(&entry.node.place, title, "every check would pass");
+        let title = "every required property is also accepted";
+        let error = SpecError::at(&entry.node.place, title, "the check could never fail");
         return Err(error.help(["name each property in `accept` or in `require`, not in both"]));
     }
     Ok(accepted)

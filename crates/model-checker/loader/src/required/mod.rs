@@ -117,7 +117,7 @@ pub(crate) fn listed(
     let reason = |id: &PropertyId| Some(format!("`{id}`: {}", subject.reason_to_skip(*id)?));
     if let Some(reasons) = listed.iter().map(reason).collect::<Option<Vec<_>>>() {
         let title = "no required property applies to this model";
-        let error = SpecError::at(&entry.node.place, title, "every check would pass");
+        let error = SpecError::at(&entry.node.place, title, "the check could never fail");
         let error = reasons.into_iter().fold(error, SpecError::note);
         return Err(error.help(["list a property that applies, or leave out `require`"]));
     }
@@ -134,8 +134,9 @@ fn unchecked(subject: &dyn Properties, id: PropertyId, node: &Node) -> Option<Sp
     let title = format!("`{id}` is required, but cannot be checked");
     Some(
         SpecError::at(&node.place, title, subject.reason_to_skip(id)?).help([
-            "model what it is about, or remove it from `require`",
-            "a variant can `set` a `require` of its own",
+            "add to the model what this property needs, or remove the property from `require`",
+            "to require different properties in one variant, put `require` in the `set` of that \
+             variant",
         ]),
     )
 }

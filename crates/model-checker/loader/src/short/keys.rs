@@ -40,7 +40,7 @@ pub(super) const MODEL: &[Key] = &[
     common::REQUIRE,
     common::ACCEPT,
     key("seeded-fault", r#""quorum-of-one""#)
-        .about("A deliberate defect, to confirm that the properties detect it.")
+        .about("A bug that is added on purpose, to confirm that the properties detect it.")
         .takes(|| one_of(SeededFault::ALL.map(|fault| fault.name))),
 ];
 
@@ -56,7 +56,7 @@ const TABLES: &[Key] = &[
         .about("The protected resource and its fencing rule.")
         .takes(|| table(RESOURCE, &["fencing"])),
     key("adversary", "[adversary]")
-        .about("The allowed faults.")
+        .about("The faults that can happen.")
         .takes(|| adversary(&["pauses"])),
     NETWORK,
     common::TIME,
@@ -69,20 +69,23 @@ const TABLES: &[Key] = &[
 /// Keys of `[lock]`.
 pub(super) const LOCK: &[Key] = &[
     key("servers", "5")
-        .about("How many lock servers there are; a majority has to grant.")
+        .about("The number of lock servers. A client needs a lease from a majority of them.")
         .takes(|| number(&range::SERVERS)),
     key("ttl", "10")
-        .about("The length of a lease, with a unit or in ticks; a running client needs up to one tick for each step.")
+        .about("The length of a lease, with a unit or in ticks. A running client needs up to \
+             one tick for each step.")
         .takes(|| or_duration(number(&range::TTL))),
     key("token", r#""counter""#)
-        .about("Each server counts its grants; the highest count of the majority is the token.")
+        .about("How fencing tokens are made. Each server counts its grants, and the token is \
+             the highest count among the servers of the majority.")
         .takes(|| one_of(TOKENS.map(|(word, ())| word))),
     key("expiry", r#""clock""#)
         .about("How a lease ends when nobody releases it: by the server's clock (default), or never.")
         .takes(|| one_of(EXPIRIES.map(|(word, _)| word))),
     key("reach", r#""all""#)
-        .about("Which servers an attempt reaches: all (default), or any non-empty subset; that needs at \
-             most 6 servers and clients with bounded rounds and attempts.")
+        .about("Which servers an attempt to acquire the lock reaches: `all` (default), or `any` \
+             non-empty subset. `any` needs at most 6 servers, and a number for the `rounds` and \
+             the `attempts` of each client.")
         .takes(|| one_of(REACHES.map(|(word, _)| word))),
     key("durable", "true")
         .about("Whether a server keeps its lease and its counter in a restart (default: true).")
@@ -92,24 +95,27 @@ pub(super) const LOCK: &[Key] = &[
 /// Keys of a `[[client]]`.
 pub(super) const CLIENT: &[Key] = &[
     key("name", r#""A""#)
-        .about("The name of the client: it heads a lane in drawings.")
+        .about("The name of the client, which reports and drawings show.")
         .takes(|| json!({ "type": "string", "pattern": client_name() })),
     key("program", r#"["acquire", "read", "write", "release"]"#)
-        .about("The steps of one round of its work; the adversary may pause it before each.")
+        .about("The steps of one round of the client's work. The client can be paused before \
+             each step.")
         .takes(program_schema),
     key("arrives", r#""any""#)
         .about(
-            "When it first requests the lock: at any time (`any`, the default), or at this tick.",
+            "When the client first requests the lock: at any time (`any`, the default), or at \
+             this tick.",
         )
         .takes(|| or_duration(bound(&range::ARRIVES))),
     key("rounds", r#""any""#)
-        .about("How often it runs its program; `any` is the default.")
+        .about("How many times the client runs its program. The default is `any`.")
         .takes(|| bound(&range::ROUNDS)),
     key("attempts", r#""any""#)
-        .about("How often it asks for the lock in one round; `any` is the default.")
+        .about("How many times the client tries to acquire the lock in one round. The default \
+             is `any`.")
         .takes(|| bound(&range::ATTEMPTS)),
     key("pausable", "true")
-        .about("Whether the adversary may pause it (default: true).")
+        .about("Whether the client can be paused (default: true).")
         .takes(boolean),
     PACE,
 ];
@@ -117,10 +123,11 @@ pub(super) const CLIENT: &[Key] = &[
 /// Keys of `[resource]`.
 pub(super) const RESOURCE: &[Key] = &[
     key("fencing", r#""reads""#)
-        .about("What the resource does with a write. off: accept it. on (or writes): refuse a token below \
-             the highest seen. reads: reads carry the token too. strict: refuse an equal token as well. \
-             cas: compare versions. owner: check the lock in the same step. ask: ask the lock service, \
-             then write.")
+        .about("What the resource checks before it accepts a write. `off` accepts every write. \
+             `on` (or `writes`) rejects a token below the highest token seen. `reads` checks \
+             and records the tokens of reads too. `strict` also rejects an equal token. `cas` \
+             compares versions (optimistic locking). `owner` checks the lock in the same step \
+             as the write. `ask` asks the lock service, and writes in a later step.")
         .takes(|| one_of(Fencing::words().into_iter().map(|(word, _)| word))),
 ];
 
@@ -153,7 +160,7 @@ const VARIANT: &[Key] = &[
     common::VARIANT_SUMMARY,
     common::KIND,
     common::SET
-        .about("The overrides, each with its whole dotted key.")
+        .about("The settings that the variant changes, each by its full dotted name.")
         .takes(settings),
     common::EXPECT.takes(|| common::expectations(false)),
 ];

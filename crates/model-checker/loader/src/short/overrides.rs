@@ -79,16 +79,16 @@ fn put_pauses(root: &mut Node, key: &str, entry: &Entry) -> Result<(), SpecError
         return put(pauses, key, entry);
     }
     let title = format!(
-        "`adversary.pauses` is {} here and has no {}",
+        "`adversary.pauses` is {} in this model, so it does not have the key {}",
         pauses.described(),
         quoted(key)
     );
     let both = if entry.key_place.is_argument() {
-        "set both at once: --set 'adversary.pauses={count=1,length=14}'"
+        "set the whole table instead: --set 'adversary.pauses={count=1,length=14}'"
     } else {
-        r#"set both at once: "adversary.pauses" = { count = 1, length = 14 }"#
+        r#"set the whole table instead: "adversary.pauses" = { count = 1, length = 14 }"#
     };
-    Err(SpecError::at(&entry.key_place, title, "only a table of pauses has it").help([both]))
+    Err(SpecError::at(&entry.key_place, title, "this key exists only if `pauses` is a table").help([both]))
 }
 
 fn put_client(root: &mut Node, name: &str, key: &str, entry: &Entry) -> Result<(), SpecError> {
@@ -119,16 +119,17 @@ fn unknown(root: &Node, parts: &[&str], entry: &Entry) -> SpecError {
     match parts {
         ["client"] | ["client", _] => SpecError::at(
             place,
-            "clients can be changed, not replaced",
-            "not the key of one value",
+            "a setting cannot replace a whole client",
+            "this key does not name a single value",
         )
-        .note(format!("a client has {}", listed(keys_of("client"), "and")))
-        .help(["name a client and a key, such as `client.A.rounds`, or `client.*.rounds` for all"]),
+        .note(format!("the keys of a client are {}", listed(keys_of("client"), "and")))
+        .help(["name a client and a key, such as `client.A.rounds`, or `client.*.rounds` for \
+             all clients"]),
         ["format"] => format_is_fixed(place),
         ["variant", ..] => SpecError::at(
             place,
-            "a variant cannot be changed",
-            "not the key of a value of the model",
+            "a setting cannot change the definition of a variant",
+            "this key does not name a value of the model",
         )
         .note(format!("the keys are {}", listed(settable(), "and"))),
         [table @ ("lock" | "resource" | "adversary")] => {
@@ -137,11 +138,11 @@ fn unknown(root: &Node, parts: &[&str], entry: &Entry) -> SpecError {
             let key = given.map_or_else(|| keys[0].to_string(), |entry| entry.key.clone());
             SpecError::at(
                 place,
-                format!("`{table}` is a whole table"),
-                "not the key of one value",
+                format!("a setting cannot replace the whole table `{table}`"),
+                "this key does not name a single value",
             )
             .note(format!("`{table}` has {}", listed(&keys, "and")))
-            .help([format!("name one value: `{table}.{key}`")])
+            .help([format!("name a single value, such as `{table}.{key}`")])
         }
         [table, ..] if !keys_of(table).is_empty() && parts.len() > 1 => {
             let keys = keys_of(table);
@@ -160,7 +161,7 @@ fn unknown(root: &Node, parts: &[&str], entry: &Entry) -> SpecError {
 }
 
 fn no_such_key(root: &Node, entry: &Entry, note: &str) -> SpecError {
-    let title = format!("no model has the key {}", quoted(&entry.key));
+    let title = format!("{} is not a key that can be set", quoted(&entry.key));
     SpecError::at(&entry.key_place, title, "unknown key")
         .note(note)
         .help(did_you_mean(&entry.key, settable_by_name(root)).or_else(|| full_key(&entry.key)))

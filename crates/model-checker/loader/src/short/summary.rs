@@ -38,12 +38,12 @@ fn servers(short: &Short) -> String {
     };
     let reach = match lock.reach {
         Reach::All => "",
-        Reach::Any => ", any of them reached in an attempt",
+        Reach::Any => ", of which an attempt can reach any subset",
     };
     let volatile = if lock.is_durable {
         ""
     } else {
-        ", forgotten in a restart"
+        ", which a server forgets when it restarts"
     };
     format!("{servers}{reach}; {lease}{volatile}")
 }

@@ -49,15 +49,15 @@ pub(crate) const KEYS: [(&str, &str); 6] = [
     ),
     (
         procedure::TIMEOUT,
-        "the longest wait for the answer to a write",
+        "the longest time that a client waits for the response to a write",
     ),
     (
         unlock::KEY,
-        "whether the work unlocks `after-commit` or `before-commit`",
+        "whether the client releases the lock `after-commit` or `before-commit`",
     ),
     (
         single_fault::SingleFault::KEY,
-        "the rows of the table to check, in place of the model's faults",
+        "the rows of the table of faults to check, instead of the faults that the model sets",
     ),
 ];
 
@@ -96,13 +96,13 @@ pub(crate) fn install(root: &mut Node, entry: &Entry) -> Result<(), SpecError> {
     let refusal = |reason: &str| {
         SpecError::at(
             &entry.node.place,
-            "this model takes no other storage",
+            "this model cannot be used with `--storage`",
             reason,
         )
     };
     if root.get("storage").is_none() {
-        return Err(refusal("it has no `[storage]` table").help([
-            "name a lock of the catalogue, which `fencepost models` lists",
+        return Err(refusal("the model does not have a `[storage]` table").help([
+            "name a lock from the catalogue, which `fencepost models` lists",
             "in your own model, give a service `use = \"library/sql\"`, `s3` or `api`",
         ]));
     }
@@ -208,8 +208,9 @@ pub(crate) fn token_settings(root: &Node) -> Result<Vec<Entry>, SpecError> {
         return Ok(Vec::new());
     };
     match table::text(root, "no-token") {
-        Some(reason) => Err(SpecError::at(&rule.place, "this lock has no token", reason)
-            .help(["`--fencing cas` and `--fencing issued` need none"])),
+        Some(reason) => Err(SpecError::at(&rule.place, "this lock does not give out fencing tokens", reason)
+            .help(["use `--fencing cas` or `--fencing issued`, which do not need a token from \
+                 the lock"])),
         None => table::settings(root, "token"),
     }
 }
@@ -224,7 +225,7 @@ pub(crate) fn reject_own_switches(root: &Node) -> Result<(), SpecError> {
             None => matches!(value.value, Value::Flag(true)),
         };
         if is_on && table::replaces(root, key) {
-            let title = format!("{} belongs to the model's own store", quoted(key));
+            let title = format!("{} is a setting of the model's own store", quoted(key));
             return Err(
                 SpecError::at(&value.place, title, "`--storage` replaces that store")
                     .help(["choose a rule with `--fencing`, or leave out `--storage`"]),

@@ -167,8 +167,8 @@ fn restart(root: &Node) -> Result<&str, String> {
         table::text(root, "restart"),
         table::text(root, "restart-if").filter(is_off),
     ) {
-        (None, _) => Err("a lock whose `[storage]` names a `restart`".to_owned()),
-        (_, Some(flag)) => Err(format!("`{flag}=true`, without which nothing is forgotten")),
+        (None, _) => Err("a lock whose `[storage]` table has the key `restart`".to_owned()),
+        (_, Some(flag)) => Err(format!("`{flag}=true`, because otherwise the lock service does not lose anything in a restart")),
         (Some(key), None) => Ok(key),
     }
 }
@@ -212,7 +212,8 @@ pub(crate) fn replace_faults(
     let (named, field) = (SingleFault::all_in(entry)?, field(entry));
     if named.len() > 1 && layer == VARIANT_LAYER {
         return Err(
-            field.error("takes one row in a variant, which has one verdict for each property")
+            field.error("can name only one fault in a variant, because a variant has one \
+                 expected result for each property")
         );
     }
     let restart = restart(root).map(|key| format!("adversary.{key}"));
@@ -255,7 +256,7 @@ pub(crate) fn replace_faults(
         SingleFault::Restart => Vec::from_iter(restart.map(|key| set(&key, Value::Whole(1)))),
         SingleFault::LostRenewals => {
             let renewal = table::text(root, "renewal")
-                .ok_or_else(|| field.error("needs a lock whose `[storage]` names a `renewal`"))?;
+                .ok_or_else(|| field.error("needs a lock whose `[storage]` table has the key `renewal`"))?;
             vec![set(&format!("network.{renewal}.loss"), any)]
         }
         SingleFault::LateRequest => {

@@ -10,10 +10,10 @@ use crate::key::{Key, any_table, array, key, words};
 
 pub(crate) const KEYS: &[Key] = &[
     key("variant", r#""defaults""#)
-        .about("The variant that `--storage` starts from, unless the user names one.")
+        .about("The variant that `--storage` starts from, unless the user names a variant.")
         .takes(words),
     key("set", "{ listener = false }")
-        .about("Further settings for that case.")
+        .about("Further settings that `--storage` applies if the user does not name a variant.")
         .takes(any_table),
     key("service", r#""db""#)
         .about("The service to replace, if it is not called `store`.")
@@ -22,42 +22,47 @@ pub(crate) const KEYS: &[Key] = &[
         .about("The parameter that the key `work` sets, if it has another name.")
         .takes(words),
     key("renewal", r#""lock.renew""#)
-        .about("The operation that renews the lock, for the fault `lost-renewals`.")
+        .about("The operation that renews the lock. The fault `lost-renewals` loses its requests.")
         .takes(words),
     key("cut-off", r#""lock.end-session""#)
-        .about("The key of `[adversary]` with which a broken connection ends the lock.")
+        .about("The key of `[adversary]` for the fault in which a broken connection ends the lock.")
         .takes(words),
     key("restart", r#""lock.restart""#)
         .about(
-            "The key of `[adversary]` with which the lock service forgets what the real one does.",
+            "The key of `[adversary]` for the fault in which the lock service restarts, and \
+             loses the state that the real service loses.",
         )
         .takes(words),
     key("restart-if", r#""forgetful""#)
-        .about("A flag without which the service forgets nothing.")
+        .about("A parameter that must be `true` for the lock service to lose any state in that \
+             restart.")
         .takes(words),
     key("restart-bound", r#""a restart takes at most 10 s""#)
-        .about("What the model assumes of that restart. The report prints it above the table.")
+        .about("What the model assumes about that restart. The report prints this text above \
+             the table of faults.")
         .takes(words),
     key("stops", "{ listener = true }")
-        .about("The settings, each of which makes the work stop when the lock is in doubt.")
+        .about("The settings that make the client stop its work when it may have lost the lock. \
+             Any one of them is enough.")
         .takes(any_table),
     key("lease", r#""ttl""#)
-        .about("The parameter to raise if the work outlasts the lock.")
+        .about("The parameter to increase if the work takes longer than the lock lasts.")
         .takes(words),
     key("repair", "{ watchdog = true }")
-        .about("Other settings to try if the lock fails without a fault.")
+        .about("Other settings to try as a fix if the lock fails even without a fault.")
         .takes(any_table),
     key("replaces", r#"["fenced"]"#)
-        .about("The switches of that service, which must stay off.")
+        .about("The parameters that configure the replaced service. They must stay off with \
+             `--storage`.")
         .takes(|| array(words())),
     key("token", "{ fenced = true }")
-        .about("The settings with which the lock gives a token.")
+        .about("The settings that make the lock give out a fencing token.")
         .takes(any_table),
     key("no-token", r#""its owner values are random""#)
-        .about("Why the lock has no token.")
+        .about("The reason why the lock cannot give out a fencing token.")
         .takes(words),
     key("not-separate", r#""its data is its own log""#)
-        .about("Why `--storage` does not apply.")
+        .about("The reason why `--storage` cannot be used with this model.")
         .takes(words),
 ];
 

@@ -48,8 +48,9 @@ pub(crate) fn reject_for_own_work(root: &Node) -> Result<(), SpecError> {
     early(root).map_or(Ok(()), |value| {
         let label = "this model does not call `work-on-storage`";
         Err(
-            SpecError::at(&value.place, "`unlock` does not apply", label)
-                .help(["in the model's code, move the write below the release"]),
+            SpecError::at(&value.place, "the setting `unlock` does not apply to this model", label)
+                .help(["to release the lock before the write, move the write below the release \
+                     in the model's code"]),
         )
     })
 }

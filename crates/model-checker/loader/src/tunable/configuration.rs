@@ -99,10 +99,12 @@ impl<'a> Configuration<'a> {
             ["adversary", .., "pauses", "length"] => self.length(key, "count")?,
             ["adversary", "pauses", "count"] if self.node("adversary.pauses").is_some() => {
                 let title =
-                    "`pauses` varies the number of pauses, which is not a `count` in this model";
+                    "`pauses` varies the number of pauses, but this model does not set that \
+                     number with a `count`";
                 return Err(SpecError::new(title).help([
-                    "for their length, use `pause`",
-                    "for their number, add --set 'adversary.pauses={count=1,length=14}'",
+                    "to vary the length of the pauses, use `pause`",
+                    "to vary the number of pauses, add --set \
+                     'adversary.pauses={count=1,length=14}'",
                 ]));
             }
             ["clock", .., "drift"] => (
@@ -160,7 +162,8 @@ impl<'a> Configuration<'a> {
             (None, Some(rule)) if rule.list().is_none() => (Some(rule.value.written()), None),
             _ => {
                 let length = if self.is_timed() { "\"1s\"" } else { "1" };
-                let title = format!("{} must be one rule with a positive budget", quoted(&table));
+                let title = format!("to vary the length, {} must be a single rule that allows \
+                     the fault at least once", quoted(&table));
                 let help = format!("add --set '{table}={{{budget_key}=1,length={length}}}'");
                 return Err(SpecError::new(title).help([help]));
             }

@@ -226,7 +226,7 @@ fn unknown(file: &ModelFile, word: &str) -> SpecError {
             .map(ToString::to_string),
     );
     SpecError::new(format!(
-        "{} is not a number or duration of {}",
+        "{} is not a number or a duration that can be varied in {}",
         quoted(word),
         quoted(&file.name)
     ))

@@ -21,8 +21,8 @@ pub(super) fn read_all(
         errors.push(field.must_be("a list of at least one client"));
     }
     if let Some(node) = nodes.get(MAX_CLIENTS) {
-        let title = format!("a model has at most {MAX_CLIENTS} clients");
-        errors.push(SpecError::at(&node.place, title, "one too many"));
+        let title = format!("a model can have at most {MAX_CLIENTS} clients");
+        errors.push(SpecError::at(&node.place, title, "this client exceeds the limit"));
     }
     let mut names: Vec<&str> = Vec::new();
     let mut clients = Vec::new();

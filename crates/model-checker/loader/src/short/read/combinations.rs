@@ -57,9 +57,9 @@ fn few_servers(root: &Node, short: &Short) -> Result<(), SpecError> {
         &title,
         Side(
             place(root, "lock", "reach"),
-            "every subset of the servers is tried in every attempt",
+            "with `any`, every subset of the servers is tried in every attempt",
         ),
-        Side(place(root, "lock", "servers"), "too many for that"),
+        Side(place(root, "lock", "servers"), "too many servers"),
     ))
 }
 
@@ -69,11 +69,11 @@ fn no_other_loss(root: &Node) -> Result<(), SpecError> {
         return Ok(());
     };
     let error = contradiction(
-        &format!("`lock.reach` at `any` already sets `{REACH_KEY}`"),
-        Side(&loss.place, "a budget for lost requests"),
-        Side(place(root, "lock", "reach"), "any number of them are lost"),
+        &format!("`lock.reach = \"any\"` already sets `{REACH_KEY}`"),
+        Side(&loss.place, "this sets how many requests can be lost"),
+        Side(place(root, "lock", "reach"), "this allows any number of requests to be lost"),
     );
-    Err(error.help(["keep one of them"]))
+    Err(error.help(["remove one of the two settings"]))
 }
 
 fn bounded(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), SpecError> {
@@ -88,12 +88,12 @@ fn bounded(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), SpecErr
     let place_of_bound = &node.get(first).unwrap_or(node).place;
     let name = &client.name;
     let keys = listed(&unbounded, "and");
-    let title = format!("with `lock.reach` at `any`, client {name} needs a bound on its {keys}");
+    let title = format!("with `lock.reach = \"any\"`, client {name} needs a limit on its {keys}");
     let reach = place(root, "lock", "reach");
     let error = contradiction(
         &title,
         Side(reach, "an attempt may reach any of the servers"),
-        Side(place_of_bound, "no bound here"),
+        Side(place_of_bound, "this client does not have a limit"),
     );
     let remedy = if reach.is_argument() || place_of_bound.is_argument() {
         bounds_as("--set 'client.*.KEY=2'", &unbounded, " ")
@@ -107,7 +107,8 @@ fn bounded(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), SpecErr
     };
     Err(error
         .note(
-            "when attempts reach different servers, the counters of the servers diverge without bound, so the state space is infinite",
+            "when attempts reach different servers, the servers' counters can grow apart \
+             without limit, so the search would never end",
         )
         .help([help]))
 }
@@ -131,7 +132,7 @@ fn no_deadline(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), Spe
             step_place(node, Step::CheckDeadline),
             "there is no deadline to check",
         ),
-        Side(place(root, "lock", "expiry"), "a lease has no end"),
+        Side(place(root, "lock", "expiry"), "this says that leases never expire"),
     ))
 }
 

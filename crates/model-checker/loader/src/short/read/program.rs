@@ -11,8 +11,8 @@ use crate::short::shape::Step;
 pub(super) fn read(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<Step>> {
     let nodes = errors.take(field.list("steps"))?;
     if let Some(node) = nodes.get(MAX_STEPS) {
-        let title = format!("a program has at most {MAX_STEPS} steps");
-        errors.push(SpecError::at(&node.place, title, "one too many"));
+        let title = format!("a program can have at most {MAX_STEPS} steps");
+        errors.push(SpecError::at(&node.place, title, "this step exceeds the limit"));
         return None;
     }
     let steps: Vec<_> = nodes
@@ -45,24 +45,25 @@ fn step(path: &str, node: &Node) -> Result<Step, SpecError> {
 fn first_is_no_acquire(node: &Node) -> SpecError {
     SpecError::at(
         &node.place,
-        "a program begins with `acquire`",
+        "a program must begin with `acquire`",
         "`acquire` has to come first",
     )
-    .note("every other step is taken under a lease, and there is none before `acquire`")
+    .note("every other step needs a lease, and the client does not have a lease before `acquire`")
 }
 
 fn check_order(before: &[Step], step: Step, node: &Node) -> Result<(), SpecError> {
     match step {
         Step::Acquire => Err(SpecError::at(
             &node.place,
-            "a program acquires once",
+            "a program can have only one `acquire`",
             "a second `acquire`",
         )
-        .note("a program is one round; a client begins it again as often as `rounds` allows")),
+        .note("a program describes one round, and the client repeats the program as often as \
+             `rounds` allows")),
         Step::Write if !before.contains(&Step::Read) => Err(SpecError::at(
             &node.place,
-            "a `write` without a `read` before it",
-            "there is nothing to append to",
+            "this `write` does not have a `read` before it",
+            "the client has not read a value yet",
         )
         .note("a write appends the client's letter to the value that it has read")
         .help(["put a `read` before it"])),
