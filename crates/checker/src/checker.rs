@@ -172,7 +172,8 @@ impl Checker {
     pub fn run_variants(&self) -> Result<Vec<Report>, Error> {
         if self.variant.is_some() || !self.overrides.is_empty() || !self.jobs.is_empty() {
             return Err(Error::option(
-                "`run_variants` checks all variants as written; use `run` with `variant` or `set`",
+                "`run_variants` checks all variants as the file defines them; to use `variant` \
+                 or `set`, call `run` instead",
             ));
         }
         self.check(Mode::Automatic)

@@ -22,7 +22,8 @@ use crate::stateright::Stateright;
 
 /// The stack size of a thread that runs a check. It equals the stack size of the main thread, which has run the first check.
 const STACK_SIZE: usize = 8 << 20;
-const PANICKED: &str = "The check has ended with an internal error. `fencepost check` prints its details; please report them.";
+const PANICKED: &str = "The check has ended with an internal error. Run `fencepost check` to \
+     see the details of the error, and please report them.";
 
 /// What a page has asked for.
 #[derive(Debug)]

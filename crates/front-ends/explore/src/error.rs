@@ -19,18 +19,18 @@ impl fmt::Display for ServeError {
         match error.kind() {
             ErrorKind::AddrInUse => write!(
                 f,
-                "another program already listens on {address}; choose another port with --addr, or port \
-                 0 to be given a free one (--addr {name}:0)"
+                "another program already listens on {address}; choose another port with --addr, \
+                 or use port 0 to get a free port (--addr {name}:0)"
             ),
             ErrorKind::AddrNotAvailable => write!(
                 f,
-                "this machine has no address {name}; choose another with --addr, for example --addr \
-                 localhost:3000"
+                "this machine has no address {name}; choose another address with --addr, for \
+                 example --addr localhost:3000"
             ),
             ErrorKind::PermissionDenied => write!(
                 f,
-                "no permission to listen on {address}; ports below 1024 are reserved, so choose a higher \
-                 one with --addr, or port 0 to be given a free one (--addr {name}:0)"
+                "no permission to listen on {address}; ports below 1024 are reserved, so choose \
+                 a higher port with --addr, or use port 0 to get a free port (--addr {name}:0)"
             ),
             _ => write!(
                 f,

@@ -68,7 +68,8 @@ impl Listing {
             json: content.json()?,
             legend: legend(content.has_bounded_proof()),
             time: match content.product.world.program.timing {
-                Some(_) => "Other delays than those offered are possible. ×N counts similar steps.",
+                Some(_) => "The list of next steps shows only some of the possible delays. ×N \
+                     is the number of similar steps.",
                 None => "A tick is the time a running client needs for one step of its program.",
             },
             ..Listing::default()

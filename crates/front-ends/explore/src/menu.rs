@@ -130,7 +130,7 @@ impl Menu {
 
     pub(super) fn fix(&self) -> Result<Selection, String> {
         let fix = self.fix.as_ref().map(|it| it.0.clone());
-        fix.ok_or_else(|| format!("The check of {} has found no fix.", self.own.name))
+        fix.ok_or_else(|| format!("The check of {} did not find a fix.", self.own.name))
     }
 
     /// Renders the links for a `page` below `mount`. `first` is the menu of the configuration on the command line.

@@ -71,11 +71,11 @@ fn written_steps(
 ) -> (ClientSchedule, ClientLocations) {
     for key in ["arrives", "rounds", "pauses"] {
         if let Some(other) = fields.optional(key) {
-            let title = format!("a client has either `steps` or `{key}`");
+            let title = format!("a client cannot have both `steps` and `{key}`");
             errors.push(
                 SpecError::at(&other.node.place, title, "conflicts with `steps`")
                     .beside(&field.node.place, "steps given here")
-                    .note("where no step is written, the client is paused"),
+                    .note("with `steps`, the client is paused whenever no step is listed"),
             );
         }
     }
@@ -127,11 +127,11 @@ fn pauses_of(
         };
         if stop.from < arrives {
             let title = format!(
-                "a pause at {}, but the client arrives at {}",
+                "this pause starts at {}, but the client only arrives at {}",
                 instant(program, stop.from),
                 instant(program, arrives)
             );
-            errors.push(SpecError::at(&node.place, title, "before its arrival"));
+            errors.push(SpecError::at(&node.place, title, "a client cannot pause before it arrives"));
         }
         if let Some(before) = pauses.last().filter(|before| !is_after(stop, **before)) {
             let title = format!(
@@ -142,7 +142,7 @@ fn pauses_of(
             let other = &locations.pauses[pauses.len() - 1];
             errors.push(
                 SpecError::at(&node.place, title, "this pause")
-                    .beside(other, "and the one before")
+                    .beside(other, "the previous pause")
                     .note("list pauses in time order, with a gap between them"),
             );
         }
@@ -163,9 +163,9 @@ fn pause(path: &str, node: &Node, program: &Program, errors: &mut Errors) -> Opt
     let (from, to) = (from?, to?);
     if to <= from {
         let [from, to] = [from, to].map(|it| short(program, it));
-        let title = format!("a pause from {from} to {to} is empty");
+        let title = format!("a pause from {from} to {to} does not end after it starts");
         errors.push(
-            SpecError::at(&field.node.place, title, format!("later than {from}"))
+            SpecError::at(&field.node.place, title, format!("`to` must be later than {from}"))
                 .note("the client stops at `from` and acts again at `to`"),
         );
         return None;

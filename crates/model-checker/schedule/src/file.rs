@@ -306,9 +306,9 @@ fn clients(field: &Field<'_>, model: &Model, errors: &mut Errors) -> Vec<ParsedC
         };
         if let Some(other) = all.iter().find(|other| other.client == written.client) {
             let name = quoted(model.client_name(written.client));
-            let title = format!("the schedule has client {name} twice");
-            let error = SpecError::at(&written.name, title, "written once more");
-            errors.push(error.beside(&other.name, "written here"));
+            let title = format!("the schedule lists client {name} twice");
+            let error = SpecError::at(&written.name, title, "listed again here");
+            errors.push(error.beside(&other.name, "first listed here"));
         }
         all.push(written);
     }
@@ -335,8 +335,8 @@ fn check_required_clients(
     let name = model.client_name(client);
     let title = format!("the schedule says nothing about client {}", quoted(name));
     Err(
-        SpecError::at(&field.node.place, title, "one more is needed")
-            .note("the model gives it a fixed arrival time")
+        SpecError::at(&field.node.place, title, "this client is missing from the list")
+            .note("the model gives this client a fixed arrival time, so it must take part")
             .help([format!(
                 "add a `[[client]]` of this name, or set `\"client.{name}.arrives\" = \"any\"`"
             )]),
@@ -352,8 +352,8 @@ fn order(field: Option<&Field<'_>>, model: &Model, errors: &mut Errors) -> Vec<C
             let path = path.clone();
             let client = errors.take(client::named(&Field { path, node }, model));
             if let Some(client) = client.filter(|client| order.contains(client)) {
-                let title = format!("{} goes first twice", model.client_name(client));
-                errors.push(SpecError::at(&node.place, title, "named before"));
+                let title = format!("`first` lists {} twice", model.client_name(client));
+                errors.push(SpecError::at(&node.place, title, "remove this duplicate"));
             }
             order.extend(client.filter(|client| !order.contains(client)));
         }
@@ -400,5 +400,5 @@ fn never_reached(program: &Program, tick: u64, until: u64, place: &Location) -> 
         instant(program, tick),
         short(program, until)
     );
-    SpecError::at(place, title, "never reached")
+    SpecError::at(place, title, "the run ends before this can happen")
 }

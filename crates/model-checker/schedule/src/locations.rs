@@ -37,7 +37,7 @@ impl Locations {
         let place = self.place(obstacle.client, obstacle.spot);
         let diagnostic = SpecError::at(place, obstacle.title(model), obstacle.label(model));
         let diagnostic = match &obstacle.last {
-            Some(last) => diagnostic.note(format!("its last step: {last}")),
+            Some(last) => diagnostic.note(format!("the client's last step: {last}")),
             None => diagnostic,
         };
         diagnostic.help(obstacle.help(model))

@@ -37,7 +37,7 @@ fn unknown(field: &Field<'_>, name: &str) -> SpecError {
     SpecError::at(
         &field.node.place,
         format!("the catalogue has no model {}", quoted(name)),
-        "neither a name of the catalogue nor the path of a `.toml` file",
+        "this is neither the name of a built-in model nor the path of a `.toml` file",
     )
     .note(format!("the catalogue has {}", listed(names(), "and")))
     .help(catalogue::suggestion(name))

@@ -134,7 +134,7 @@ impl Obstacle {
                 format!("{name} cannot `{step}` at {now}: its next step is `{next}`")
             }
             Reason::DescriptionMismatch { what, next, .. } => format!(
-                "at {now} it cannot happen that {name} {}: its next step is `{next}`",
+                "at {now}, {name} cannot take the step {}: its next step is `{next}`",
                 quoted(what)
             ),
             Reason::ArrivesLater(at) => {
@@ -144,14 +144,14 @@ impl Obstacle {
                 format!("{name} has to act at {now}: in this model it has arrived by then")
             }
             Reason::BeginsAgain => {
-                format!("{name} has to act at {now}: in this model it begins another round at once")
+                format!("{name} has to act at {now}: in this model it begins another round immediately")
             }
             Reason::RoundsAreOver => cannot_act("it has finished all its rounds"),
             Reason::PausedBeforeArrival => cannot_pause("it has not asked for the lock yet"),
             Reason::PausedAfterEnd => {
                 format!("{name} has finished by {now}, before this pause begins")
             }
-            Reason::NotPausable => cannot_pause("in this model it never is"),
+            Reason::NotPausable => cannot_pause("this model does not allow this client to pause"),
             Reason::NoPausesLeft => cannot_pause("this model allows no more pauses"),
             Reason::TooLong => {
                 format!(
@@ -159,13 +159,13 @@ impl Obstacle {
                     limit(model)
                 )
             }
-            Reason::Waits => cannot_act("it waits for an answer"),
-            Reason::WaitsUntil(at) => cannot_act(&format!("it waits until {}", instant(*at))),
+            Reason::Waits => cannot_act("it is waiting for a response"),
+            Reason::WaitsUntil(at) => cannot_act(&format!("it is waiting until {}", instant(*at))),
             Reason::IsDown => cannot_act("it has crashed"),
             Reason::NotEnabled { what, .. } => {
-                format!("at {now} it cannot happen that {}", quoted(what))
+                format!("at {now}, the event {} cannot happen", quoted(what))
             }
-            Reason::Model(diagnostic) => format!("the model fails: {diagnostic}"),
+            Reason::Model(diagnostic) => format!("the model has an error: {diagnostic}"),
             Reason::TooManySteps(limit) => {
                 format!("the run has reached the limit of {limit} steps at {now}")
             }
@@ -188,14 +188,14 @@ impl Obstacle {
             (Reason::NotPausable | Reason::NoPausesLeft, SchedulePart::Step(_))
                 if self.is_timed =>
             {
-                "no step follows within `time.step`, so it would be a pause".to_string()
+                "no step follows within `time.step`, which means that the client pauses".to_string()
             }
             (Reason::NotPausable | Reason::NoPausesLeft, SchedulePart::Step(_)) => {
-                "nothing is written for the tick after this one, so it would be a pause".to_string()
+                "no step is listed for the next tick, which means that the client pauses".to_string()
             }
             (_, SchedulePart::Pause(_)) => "this pause".to_string(),
             (_, SchedulePart::Step(_)) => "this step".to_string(),
-            (_, SchedulePart::Happening(_)) => "not possible then".to_string(),
+            (_, SchedulePart::Happening(_)) => "this event is not possible at that time".to_string(),
             (_, SchedulePart::Client) if model.program.clients.is_empty() => {
                 "this schedule".to_string()
             }
@@ -213,38 +213,39 @@ impl Obstacle {
             | Reason::IsDown
             | Reason::Model(_) => None,
             Reason::DescriptionMismatch { next, others, .. } => Some(format!(
-                "write the label, `{} {next}`, or what {name} can do then: {}",
+                "write the label of the step, as in `{} {next}`, or one of the things that \
+                 {name} can do at that time: {}",
                 time::short(&model.program, self.tick),
                 first_of(others)
             )),
             Reason::NotEnabled { others, .. } if others.is_empty() => Some(
-                "the model enables no such event: see its `[adversary]`, `[network]` \
-                 and `[clock]`"
+                "the model does not allow this event; check its `[adversary]`, `[network]` and \
+                 `[clock]` tables"
                     .to_string(),
             ),
             Reason::NotEnabled { others, .. } => Some(format!(
-                "events enabled at that {}: {}",
+                "the events that can happen at that {}: {}",
                 time::title(&model.program),
                 first_of(others)
             )),
             Reason::ArrivesLater(at) => Some(format!(
-                "let it arrive at {}, or set `\"client.{name}.arrives\" = \"any\"`",
+                "let the client arrive at {}, or set `\"client.{name}.arrives\" = \"any\"`",
                 time::instant(&model.program, *at)
             )),
             Reason::HasArrived => Some(format!(
-                "let it arrive earlier, or set `\"client.{name}.arrives\" = \"any\"`"
+                "let the client arrive earlier, or set `\"client.{name}.arrives\" = \"any\"`"
             )),
             Reason::BeginsAgain => Some(format!(
                 "set `\"client.{name}.rounds\" = 1`, or `\"client.{name}.arrives\" = \"any\"`"
             )),
             Reason::RoundsAreOver => Some(format!("set `\"client.{name}.rounds\" = \"any\"`")),
-            Reason::PausedBeforeArrival => Some("let it arrive later instead".to_string()),
+            Reason::PausedBeforeArrival => Some("let the client arrive later instead".to_string()),
             Reason::NotPausable => Some(format!("set `\"client.{name}.pausable\" = true`")),
             Reason::NoPausesLeft | Reason::TooLong => {
                 Some("set `\"adversary.pauses\" = \"any\"`".to_string())
             }
             Reason::TooManySteps(_) => {
-                Some("stop it earlier with `until`, or raise `time.step`".to_string())
+                Some("stop the run earlier with `until`, or increase `time.step`".to_string())
             }
             Reason::NoEnd if self.is_timed => {
                 Some("say where the run stops, for example `until = \"1m\"`".to_string())
@@ -271,7 +272,7 @@ fn limit(model: &Model) -> String {
     match model.longest_pause() {
         Some(max) => {
             let max = counted(max, "tick");
-            format!("in this model a pause lasts {max} at most")
+            format!("in this model a pause lasts at most {max}")
         }
         None if model.program.timing.is_some() => {
             "the pause has reached the `length` that the model allows".to_string()

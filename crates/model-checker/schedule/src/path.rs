@@ -62,7 +62,7 @@ impl EventPath {
         if let Some(field) = &lockstep
             && (stem.is_none() || program.timing.is_some())
         {
-            let title = "`lockstep` needs a `path` in a model that counts ticks";
+            let title = "`lockstep` can be used only with a `path`, and only in a model that counts ticks";
             let error = SpecError::at(&field.node.place, title, "not allowed here");
             errors.push(error.help(["remove this line"]));
         }
@@ -72,7 +72,7 @@ impl EventPath {
             if let Some(field) = fields.optional(key) {
                 let title = format!("a schedule with a `path` or `loop` cannot have `{key}`");
                 let error = SpecError::at(&field.node.place, title, "not allowed here");
-                errors.push(error.note("these lists already have every event"));
+                errors.push(error.note("`path` and `loop` already list every event of the run"));
             }
         }
         let mut now = 0;
@@ -88,14 +88,14 @@ impl EventPath {
                 };
                 if time < now {
                     let title = format!(
-                        "{} comes after {}",
+                        "the events must be in time order, but {} comes after {}",
                         instant(program, time),
                         instant(program, now)
                     );
                     errors.push(SpecError::at(
                         &node.place,
                         title,
-                        "earlier than the entry before",
+                        "this entry is earlier than the previous entry",
                     ));
                 }
                 now = time;
@@ -126,7 +126,7 @@ impl EventPath {
         self.cycle.iter().try_for_each(|it| walk.follow(it))?;
         if loop_from.is_some_and(|from| !walk.returns_to(from)) {
             let title = "the loop does not return to the state in which it starts";
-            let error = SpecError::at(&self.place, title, "cannot repeat");
+            let error = SpecError::at(&self.place, title, "these events cannot repeat");
             return Err(error.help(["to run these events once, move them to `path`"]));
         }
         Execution::of_events(model.clone(), &walk.events, loop_from).map_err(|obstacle| {
@@ -214,7 +214,7 @@ impl Walk {
             .product
             .step_for_people(&self.node, event, &mut Vec::new());
         self.node = step
-            .map_err(|error| format!("the model fails: {error}"))?
+            .map_err(|error| format!("the model has an error: {error}"))?
             .node;
         self.now += event.duration();
         self.events.push(event.clone());
@@ -232,7 +232,7 @@ impl Walk {
                 || !self.product.ends_with_round(&self.events, time)
             {
                 let title = format!(
-                    "the events before this one are not a round that can repeat until {}",
+                    "the events before this entry do not form a round that can repeat until {}",
                     instant(program, entry.time)
                 );
                 return Err(self.obstacle(entry, title));
@@ -247,7 +247,7 @@ impl Walk {
             };
             if self.product.choice(&self.node, &delay).is_none() {
                 let title = format!(
-                    "time cannot pass from {} to {}, because another event is due",
+                    "time cannot pass from {} to {}, because another event must happen first",
                     instant(program, self.now),
                     instant(program, entry.time)
                 );
@@ -265,7 +265,7 @@ impl Walk {
         let named = self.choices().find(|(_, name)| *name == entry.name);
         let Some((event, _)) = named else {
             let title = format!(
-                "at {} it cannot happen that {}",
+                "at {}, the event {} cannot happen",
                 instant(program, self.now),
                 quoted(&entry.name)
             );
@@ -288,11 +288,11 @@ impl Walk {
             };
             let time = title(&self.product.world.program);
             format!(
-                "events enabled at that {time}: {}{more}",
+                "the events that can happen at that {time}: {}{more}",
                 listed(&names, "and")
             )
         });
-        SpecError::at(&entry.place, message, "the model leaves the path here").help(help)
+        SpecError::at(&entry.place, message, "the model cannot follow the path from this entry on").help(help)
     }
 
     /// Whether the walk ends in the state that it had before this position, up to the names of counters and ids.

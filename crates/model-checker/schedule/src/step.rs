@@ -34,16 +34,16 @@ pub(super) fn read_all(
         let last = steps.last();
         if let Some((before, place)) = last.filter(|(before, _)| before.tick >= written.tick) {
             let title = format!(
-                "step {}s must increase, and {} comes after {}",
+                "the {}s of the steps must increase, but {} comes after {}",
                 title(program),
                 short(program, written.tick),
                 short(program, before.tick)
             );
             errors.push(
-                SpecError::at(&node.place, title, "not later")
-                    .beside(place, "than this one")
+                SpecError::at(&node.place, title, "this step must be later")
+                    .beside(place, "the previous step")
                     .note(program.timing.as_ref().map_or(
-                        "a client takes one step in a tick",
+                        "a client can take only one step in a tick",
                         |_| "give each step its own time; 1 ns apart is enough",
                     )),
             );

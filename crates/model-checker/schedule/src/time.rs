@@ -81,11 +81,12 @@ fn first_word(text: &str) -> Option<(&str, &str)> {
 fn nanos(text: &str, node: &Node) -> Result<u64, SpecError> {
     duration::parse(text)
         .map(i64::unsigned_abs)
-        .map_err(|cause| SpecError::at(&node.place, cause, "a time in a timed model"))
+        .map_err(|cause| SpecError::at(&node.place, cause, "this model has real durations, so this must be a time with a unit"))
 }
 
 fn needs_step(text: &str) -> Option<&'static str> {
     duration::has_unit(text).then_some(
-        "units need a timed model: add `\"time.step\" = \"10ms\"` to the schedule's `set`",
+        "a time with a unit needs a model with real durations: add `\"time.step\" = \"10ms\"` \
+         to the schedule's `set`",
     )
 }

@@ -32,7 +32,7 @@ impl Allowance {
         {
             failure.raise(
                 "\"Run to completion\" ran out of memory\n  run the command again and open the \
-                 printed links, which do not need it",
+                 links that it prints, which work without \"Run to completion\"",
             );
         }
     }

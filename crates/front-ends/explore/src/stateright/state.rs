@@ -115,8 +115,8 @@ impl State {
                 observed: self.content.observe(&self.at.observed, event),
             }),
             Ok(_) => Err(
-                "a counter needs a bound here, but the search stopped too early to set \
-                          one; run `explore` with higher limits"
+                "this step needs a bound on the values of a counter, but the search stopped \
+                 before it could find that bound; run `explore` with higher limits"
                     .to_string(),
             ),
             Err(error) => Err(error.to_string()),

@@ -55,7 +55,8 @@ pub(super) fn text(state: &State) -> String {
     }
     text += &state.describe(true);
     if state.content.product.world.program.timing.is_some() {
-        text += "\nOnly some delays are offered, so stateright's search proves nothing.\n";
+        text += "\nOnly some of the possible delays are listed, so stateright's search is not a \
+             proof.\n";
     }
     text
 }

@@ -30,7 +30,7 @@ pub(super) struct Entry<'a> {
 
 impl Entry<'_> {
     fn error(&self, title: impl Into<String>) -> SpecError {
-        SpecError::at(self.place, title, "the jobs leave the path here")
+        SpecError::at(self.place, title, "the jobs cannot follow the path from this entry on")
     }
 
     /// Splits the entry into the worker's index (A to Z are 0 to 25) and the words after it. Spaces and letter case make no difference.
@@ -76,7 +76,7 @@ pub(super) fn entries<'a>(fields: &Fields<'a>) -> Result<Vec<Entry<'a>>, Vec<Spe
             .chain(["loop", "lockstep"])
             .find_map(|key| fields.optional(key))
         {
-            return Err(field.error("cannot be used with jobs, whose schedule is a `path`"));
+            return Err(field.error("cannot be used with jobs; list the steps in `path` instead"));
         }
         let field = fields.required("path")?;
         let nodes = field.list("steps, as in `[\"A: starts job 1\", \"A: lock\"]`")?;
@@ -122,7 +122,7 @@ fn follow(design: &Design, entries: &[Entry<'_>]) -> Result<Execution, SpecError
             steps.push((entry, worker, words));
         } else if worker != roster.members.len() {
             return Err(entry.error(format!(
-                "the next worker to start is {}",
+                "workers must start in alphabetical order, so the next worker to start is {}",
                 names::worker(roster.members.len())
             )));
         } else if let Some(other) = other {
@@ -204,11 +204,12 @@ impl<'a> Roster<'a> {
     fn join(&mut self, entry: &Entry<'_>, other: Option<usize>) -> Result<(), SpecError> {
         let member = *other
             .and_then(|other| self.members.get(other))
-            .ok_or_else(|| entry.error("that worker has not started"))?;
+            .ok_or_else(|| entry.error("the other worker that this entry names has not started"))?;
         match self.program.jobs[member.job].trigger {
-            Trigger::Request => Err(entry.error("two workers cannot have the same request")),
+            Trigger::Request => Err(entry.error("two workers cannot handle the same request")),
             Trigger::Message if !self.design.faults.contains(&Fault::Redelivery) => {
-                Err(entry.error("the fault `redelivery` is turned off"))
+                Err(entry.error("two workers cannot handle the same message, because the fault \
+                     `redelivery` is turned off"))
             }
             _ => self.add(entry, member),
         }
@@ -225,12 +226,13 @@ impl<'a> Roster<'a> {
     fn execution(&self, first: &Entry<'_>) -> Result<Execution, SpecError> {
         if self.members.is_empty() {
             return Err(first
-                .error("no worker starts")
+                .error("the path does not start any worker")
                 .help(["begin the path with \"A: starts job 1\""]));
         }
         let team = Team::new(&self.program, &self.members);
         let team = team
-            .ok_or_else(|| first.error("these workers have too many serial orders to be judged"))?;
+            .ok_or_else(|| first.error("the result cannot be checked, because these workers could \
+                 run one after another in too many different orders"))?;
         Ok(Execution::new(&Arc::new(team)))
     }
 }
