@@ -212,12 +212,14 @@ impl Audit {
                 }
                 Some(file) => {
                     return Err(format!(
-                        "`--time-zone` names {file}, which is not audited; write it as in the list of files"
+                        "`--time-zone` names {file}, which is not one of the files to audit; \
+                         write the name exactly as in the list of files"
                     ));
                 }
             };
             if earlier.is_some() {
-                return Err("`--time-zone` is given twice for the same files; write FILE=ZONE for each that differs".to_owned());
+                return Err("`--time-zone` is given twice for the same files; write FILE=ZONE \
+                     for each file that has a different time zone".to_owned());
             }
         }
         Ok(())
@@ -252,7 +254,8 @@ impl Audit {
     /// A part of a history can show false findings, so there are no verdicts.
     fn timed_out(&self) -> Failure {
         let reason =
-            "The time ran out before any verdict; raise --timeout, or audit a shorter period";
+            "The time limit was reached before any property had a result. Increase --timeout, \
+             or audit a shorter period";
         let block =
             Block::new(Conclusion::Unknown, reason).with_commands([without_option("--timeout")]);
         self.failure(

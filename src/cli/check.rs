@@ -380,7 +380,7 @@ fn report_too_large(exhausted: Exhausted) -> CliError {
     let (limit, remedy) = match exhausted {
         Exhausted::Limit(bytes) => (
             format!("the limit of {} MiB", bytes >> 20),
-            "raise --max-memory",
+            "increase --max-memory",
         ),
         Exhausted::System => ("the system has left".to_owned(), "provide more memory"),
     };
@@ -399,7 +399,7 @@ fn unshared(plans: &[Arc<CheckPlan>]) -> Option<String> {
     for plan in plans {
         let program = &plan.model.program;
         let has_progress = plan.properties.iter().any(|id| id.is_liveness(program));
-        parts.extend(has_progress.then_some("the properties of progress"));
+        parts.extend(has_progress.then_some("liveness properties"));
         parts.extend(program.timing.is_some().then_some("timed variants"));
         parts.extend(plan.has_any_clients().then_some("any number of clients"));
         parts.extend(
@@ -411,7 +411,8 @@ fn unshared(plans: &[Arc<CheckPlan>]) -> Option<String> {
     let parts = Vec::from_iter(parts).join(", and for ");
     (!parts.is_empty()).then(|| {
         format!(
-            "process 0 searches alone for {parts}. If that does not fit, the other verdicts stand"
+            "process 0 searches alone for {parts}. If it runs out of memory, the other results \
+             are still valid"
         )
     })
 }
@@ -427,7 +428,7 @@ fn finish(session: Session, conclusion: Conclusion) -> CliResult {
     );
     let code = cluster.finish(own).map_err(cluster_error)?;
     if own.is_none() {
-        emit_stderr(&format!("{name} has finished; process 0 has the report"));
+        emit_stderr(&format!("{name} has finished; process 0 prints the report"));
     }
     Ok(code)
 }

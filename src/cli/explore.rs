@@ -119,7 +119,7 @@ impl Explore {
                 (Err(error), Some(site)) if index > 0 => {
                     site.model.show_error(&plain_text(&error));
                     emit_stderr(error.message());
-                    emit_stderr("The previous version is still served.");
+                    emit_stderr("The page still shows the previous version of the model.");
                 }
                 (Err(error), _) => return Err(error),
             }

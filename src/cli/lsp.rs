@@ -79,7 +79,7 @@ fn check(file: &ModelFile, variant: &str, properties: &[PropertyId]) -> Result<V
     if let Some(error) = check.model_error() {
         let title = error.error.title();
         return Err(format!(
-            "{title}; `fencepost check` shows the path to this error"
+            "{title}; `fencepost check` shows the steps that lead to this error"
         ));
     }
     let violated = check

@@ -85,7 +85,7 @@ impl ModelArgs {
         let overrides = self.overrides()?;
         if overrides.iter().any(SingleFault::is_list) {
             return Err(CliError::invalid(
-                "only `check` takes several rows for `only-fault`; name one row at a time",
+                "only `check` accepts several faults in `only-fault`; name one fault at a time",
             ));
         }
         match IgnoredOption::overruled(file, self.variant.as_deref(), &overrides).first() {
@@ -112,7 +112,8 @@ impl OverrideArgs {
         };
         if overrides.iter().any(is_any) {
             Err(CliError::invalid(
-                "only `check` takes any number of clients; give a number, such as `--clients 3`",
+                "only `check` accepts `any` as the number of clients; give a number, such as \
+                 `--clients 3`",
             ))
         } else {
             Ok(overrides)
@@ -142,7 +143,7 @@ impl OverrideArgs {
             .map_err(spec_error)?;
         match duplicate_key(&overrides) {
             Some(key) => Err(CliError::invalid(format!(
-                "`{key}` is set twice on the command line; leave one of the two out"
+                "`{key}` is set twice on the command line; remove one of the two settings"
             ))),
             None => Ok(in_applied_order(overrides)),
         }

@@ -123,8 +123,9 @@ impl Models {
             let is_changed = variant.is_some() || !overrides.is_empty();
             if is_changed && !file.is_short() && !file.has_jobs() {
                 return Err(CliError::invalid(format!(
-                    "{name} is already in the long form, so it can only be printed unchanged\n\n\
-                     Leave out --variant, --fencing and --set; `check` takes them with the model."
+                    "{name} is already in the long form, so it can only be printed \
+                     unchanged\n\nLeave out --variant, --fencing and --set here, and pass them \
+                     to `check` instead."
                 )));
             }
             return file.expanded(variant, &overrides).map_err(spec_errors);
@@ -152,7 +153,7 @@ fn write_pages(directory: &Path) -> Result<(), CliError> {
     for (file, page) in files.iter().filter(|(file, _)| file.is_file()) {
         let old = fs::read_to_string(file).unwrap_or_default();
         if old.lines().next() != page.lines().next() {
-            let why = "it is not a generated page; name another directory";
+            let why = "the existing file is not a generated page; name another directory";
             return Err(write::error(file, why));
         }
     }

@@ -47,7 +47,8 @@ fn name(text: &str) -> Result<String, String> {
         Ok(text.to_string())
     } else {
         Err(
-            "a name has lower-case letters, digits and single hyphens, and begins with a letter"
+            "a name must begin with a letter, and can have only lower-case letters, digits and \
+             single hyphens"
                 .to_string(),
         )
     }
@@ -84,12 +85,13 @@ impl New {
             None => String::new(),
             Some((name, _)) if Path::new(name).exists() => {
                 format!(
-                    "Kept {name}, which already exists. If an older release wrote it, delete it and create a worker again\n"
+                    "Kept {name}, which already exists. If an older release wrote this file, \
+                     delete the file and create a worker again\n"
                 )
             }
             Some((name, text)) => {
                 files.push((Path::new(name), text));
-                format!("Created {name}, which implements the worker contract\n")
+                format!("Created {name}, which the worker uses to communicate with `fencepost test`\n")
             }
         };
         files.push((&path, &text));

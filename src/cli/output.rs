@@ -143,7 +143,8 @@ pub(super) fn silence_panics() {
 pub(super) fn panic_message() -> String {
     let last = LAST_PANIC.lock().ok().and_then(|mut last| last.take());
     format!(
-        "error: this is a bug in fencepost, please report it with the command that shows it\n  {}",
+        "error: this is a bug in fencepost; please report it, together with the command that \
+         you ran\n  {}",
         last.unwrap_or_else(|| "no panic message".to_string())
     )
 }

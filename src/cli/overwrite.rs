@@ -80,7 +80,7 @@ impl Inputs {
                 self.conflict(file, purpose)
             };
             if let Some(cause) = cause {
-                return Err(write::error(output, &(cause + "; give it another name")));
+                return Err(write::error(output, &(cause + "; choose another name for the output")));
             }
             existing.extend(place.is_file().then(|| place.clone()));
             taken.push(place);
@@ -100,7 +100,7 @@ impl Inputs {
             _ if is_among(output, &self.paths) => {
                 Some("that would overwrite an input of this command".to_owned())
             }
-            _ if is_reserved => Some("names in .toml and .lock are kept for inputs".to_owned()),
+            _ if is_reserved => Some("names that end in .toml or .lock are reserved for input files".to_owned()),
             Some(_) => None,
             None => self.lookalike(output).map(|input| {
                 format!(

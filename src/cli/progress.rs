@@ -39,7 +39,7 @@ fn caption() -> MutexGuard<'static, String> {
 pub(super) fn show_notice(notice: Notice<'_>) {
     let text = match notice {
         Notice::Violation(row) => format!(
-            "{} is violated. {} The search goes on for the other verdicts.",
+            "{} is violated. {} The search continues for the other properties.",
             row.name(),
             cause(row).unwrap_or_default()
         ),

@@ -41,7 +41,8 @@ pub(super) fn check(directory: &Path, other_outputs: &[&Path]) -> Result<(), Cli
     if has_foreign_entry && !has_report(&place) {
         return Err(write::error(
             directory,
-            "it is not empty and holds no fencepost report; name a new or an empty directory",
+            "the directory is not empty, and does not contain a fencepost report; name a new or \
+             an empty directory",
         ));
     }
     Ok(())

@@ -70,7 +70,8 @@ impl Run {
         files.during(|files| {
             fencepost_memory::within(None, || self.execute(files)).map_err(|_| {
                 CliError::invalid(
-                    "the run needs more memory than the system has left\n  stop it earlier with `until`, or raise `time.step`",
+                    "the run needs more memory than the system has left\n  stop the run earlier \
+                     with `until`, or increase `time.step`",
                 )
             })?
         })
@@ -109,7 +110,8 @@ impl Run {
         let words = Vec::from_iter(words.iter().map(|word| for_a_shell(word)));
         error
             .note(format!(
-                "if an earlier release saved this schedule, the built-in model `{model}` has changed since"
+                "if an earlier release saved this schedule, the built-in model `{model}` has \
+                 changed since then"
             ))
             .help([format!("save it again: fencepost {}", words.join(" "))])
     }

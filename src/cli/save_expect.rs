@@ -33,7 +33,8 @@ pub(super) fn open(input: Input) -> Result<Recording, LoadError> {
         Input::BuiltIn(file) => {
             let name = for_a_shell(file.argument());
             let help = format!(
-                "name your own file, or copy this one: fencepost models {name} > my-lock.toml"
+                "name your own file, or copy this built-in model: fencepost models {name} > \
+                 my-lock.toml"
             );
             (file.origin.clone(), help)
         }
@@ -98,7 +99,7 @@ pub(super) fn save(recordings: &[Recording], results: Results<'_>) -> Result<Con
 }
 
 fn not_saved(errors: Vec<SpecError>) -> CliError {
-    let note = "the verdicts that were found do not remove this error, so nothing was saved";
+    let note = "the file would still have this error with the new results, so nothing was saved";
     spec_errors(errors.into_iter().map(|it| it.note(note)).collect())
 }
 
@@ -219,7 +220,8 @@ fn block(results: Results<'_>, changes: usize, files: usize) -> Block {
         block.add(
             Field::Warning,
             [
-                "A violation is now expected. Read its counterexample before you commit."
+                "The file now expects a violation. Read its counterexample before you commit \
+                 the file."
                     .to_owned(),
             ],
         );

@@ -202,8 +202,9 @@ impl SearchArgs {
             other => format!("--engine {}", name(other)),
         };
         Err(CliError::invalid(format!(
-            "{subject} is timed, and {option} only supports ticks\n\nOmit {option} to use the zone \
-             engine on this machine, or choose a --variant without `time.step`."
+            "{subject} has real durations, and {option} only supports ticks\n\nOmit {option} to \
+             use the engine for real durations on this machine, or choose a --variant without \
+             `time.step`."
         )))
     }
 
@@ -308,14 +309,14 @@ pub(super) fn time_limit(text: &str) -> Result<Duration, String> {
         return at_least_one(text).map(Duration::from_secs);
     }
     match duration::parse(text)? {
-        0 => Err("it has to be positive; leave it out for no limit".to_string()),
+        0 => Err("the limit must be positive; to have no limit, leave the option out".to_string()),
         nanos => Ok(Duration::from_nanos(nanos.unsigned_abs())),
     }
 }
 
 pub(super) fn at_least_one(text: &str) -> Result<u64, String> {
     match text.parse() {
-        Ok(0) => Err("it has to be at least 1; leave it out for no limit".to_string()),
+        Ok(0) => Err("the limit must be at least 1; to have no limit, leave the option out".to_string()),
         Ok(number) => Ok(number),
         Err(error) => Err(format!("{error}")),
     }

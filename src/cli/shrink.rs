@@ -54,7 +54,8 @@ pub(super) fn note(file: &ModelFile, plan: &CheckPlan, search: &Search) -> Optio
             )
         };
         let settings = candidates.map(|it| it.1).filter(is_count);
-        let cause = "note: zones multiply with clients, servers and faults, not with durations";
+        let cause = "note: with real durations, the search grows with the number of clients, \
+             servers and faults, and not with the length of the durations";
         return Some(cause.to_owned() + &advice(settings, &plan.overrides));
     }
     // The walks leave half of the time for the settings.
@@ -79,7 +80,8 @@ pub(super) fn note(file: &ModelFile, plan: &CheckPlan, search: &Search) -> Optio
     (!largest.is_empty()).then(|| {
         let advice = advice(savings.into_iter().map(|it| it.1), &plan.overrides);
         format!(
-            "note: in a sample, the most values are taken by {}{advice}",
+            "note: in a sample of the states, the variables with the most distinct values are \
+             {}{advice}",
             largest.join(", ")
         )
     })
@@ -91,7 +93,7 @@ fn advice(settings: impl Iterator<Item = Override>, given: &[Override]) -> Strin
     let options: Vec<_> = settings.iter().map(option).collect();
     let is_given = |it: &Override| given.iter().any(|old| old.key() == it.key());
     let replacing = if settings.iter().any(is_given) {
-        ", in place of your `--set` of the same key"
+        ", instead of your `--set` for the same key"
     } else {
         ""
     };
@@ -99,7 +101,8 @@ fn advice(settings: impl Iterator<Item = Override>, given: &[Override]) -> Strin
         String::new()
     } else {
         format!(
-            "\n  to shrink the search, try {}{replacing}\n  that changes the model: verdicts can differ, and a shorter timeout can even add states",
+            "\n  to shrink the search, try {}{replacing}\n  this changes the model, so the \
+             results can differ, and a shorter timeout can even make the search larger",
             listed(&options, "or")
         )
     }

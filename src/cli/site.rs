@@ -66,7 +66,8 @@ impl Site {
         let (addr, progress) = (server.addr(), Arc::<ProgressHandle>::default());
         if !addr.ip().is_loopback() {
             emit_stderr(&format!(
-                "note: {addr} can be reached from other machines; anybody there can read this model"
+                "note: {addr} can be reached from other machines, so anybody who can connect to \
+                 it can read this model"
             ));
         }
         let model = Reloadable::checking(name, Arc::clone(&progress), checker);
@@ -162,7 +163,7 @@ fn enter_empty_directory() -> Result<TempDir, CliError> {
         .and_then(|directory| std::env::set_current_dir(&directory).map(|()| directory))
         .map_err(|error| {
             CliError::invalid(format!(
-                "cannot create a temporary directory: {error}; set TMPDIR to a writable one"
+                "cannot create a temporary directory: {error}; set TMPDIR to a writable directory"
             ))
         })
 }

@@ -202,8 +202,8 @@ impl Sweep {
             })?,
             [_, second, ..] => {
                 return Err(CliError::invalid(format!(
-                    "`sweep` takes one model, and `{second}` would be another; an axis is \
-                     KEY=FROM..TO"
+                    "`sweep` takes one model, but `{second}` would be a second model; write a \
+                     range of values as KEY=FROM..TO"
                 ))
                 .into());
             }

@@ -93,7 +93,7 @@ fn message(
         violated,
     } = progress;
     if planned == 0 {
-        return activity.unwrap_or("running each copy alone").to_owned();
+        return activity.unwrap_or("running each copy of the program alone").to_owned();
     }
     let failures = counted(violated + unconfirmed, "failure");
     let mut text = format!(
@@ -130,7 +130,7 @@ mod tests {
         );
         assert_eq!(
             message(fencepost_harness::Progress::default(), 0, None),
-            "running each copy alone"
+            "running each copy of the program alone"
         );
     }
 }

@@ -41,8 +41,8 @@ pub(super) fn repeat(
             crate::resolve(model).map_err(spec_errors)?;
         }
         return Err(CliError::invalid(
-            "--watch needs a model file or directory\n\nA built-in model or a pipe cannot be edited; \
-             `fencepost new my-lock` writes a file.",
+            "--watch needs a model file or directory\n\nA built-in model or a pipe cannot be \
+             edited. To create a model file, run `fencepost new my-lock`.",
         ));
     }
     let mut code = Conclusion::Unknown.exit_code();
@@ -50,7 +50,7 @@ pub(super) fn repeat(
         revision.announce();
         code = check(&revision).unwrap_or_else(CliError::report);
         if !revision.interrupt.load(Ordering::Relaxed) {
-            emit_stderr("\nWatching for changes. Ctrl-C ends it.");
+            emit_stderr("\nWatching for changes. Press Ctrl-C to stop.");
         }
     }
     Ok(code)

@@ -41,7 +41,7 @@ pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
         )
     };
     if !directory_of(first).is_dir() {
-        return Err(cannot_create("a file is in the way"));
+        return Err(cannot_create("a part of its path is a file"));
     }
     atomic_file::probe(first).map_err(|cause| {
         if first == place {

@@ -65,7 +65,8 @@ pub(crate) fn describe(words: &str) -> Result<String, String> {
     match event {
         _ if texts.is_empty() => Err(unknown(words, &topics)),
         Some(_) => Ok(texts.concat()
-            + "\nWith `-until-EVENT`, a lasting fault ends at that event of another worker, such as its `hold`.\n"),
+            + "\nWith the suffix `-until-EVENT`, a fault that lasts for some time ends at that \
+                 event of another worker, such as its `hold`.\n"),
         None => Ok(texts.join("\n")),
     }
 }
@@ -129,7 +130,8 @@ fn entry(topic: &Topic) -> String {
             topic.field("section")
         ),
         Kind::TestFault if topic.field("length") == "long" => {
-            meaning + ". For an application, it lasts until a rival can finish the work."
+            meaning + ". In the test of an application, the fault lasts until another copy of \
+                 the program can finish the work."
         }
         Kind::SeededFault | Kind::TestFault => meaning + ".",
     };

@@ -132,7 +132,7 @@ impl Skipped {
         let names = |paths: Vec<&PathBuf>| Vec::from_iter(paths.into_iter().map(shown));
         let notes = [
             ("", counts, ", which other commands read"),
-            ("the TOML of other tools: ", unrelated, ""),
+            ("the TOML files of other tools: ", unrelated, ""),
             ("hidden files: ", hidden, ""),
             (
                 "the models in ",
@@ -142,7 +142,7 @@ impl Skipped {
             (
                 "the models in ",
                 names(special),
-                "; name a hidden or linked directory to include it",
+                "; to include a hidden directory or a symbolic link, name it on the command line",
             ),
         ];
         let filled = notes.into_iter().filter(|(_, items, _)| !items.is_empty());

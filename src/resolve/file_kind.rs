@@ -106,7 +106,7 @@ impl FileKind {
             FileKind::Model => "a model".to_owned(),
             FileKind::Other(noun) if noun.starts_with(['a', 'e']) => format!("an {noun}"),
             FileKind::Other(noun) => format!("a {noun}"),
-            FileKind::Unrelated | FileKind::Hidden => "the TOML of another tool".to_owned(),
+            FileKind::Unrelated | FileKind::Hidden => "a TOML file of another tool".to_owned(),
         }
     }
 

@@ -98,6 +98,6 @@ fn not_found(name: &str) -> SpecError {
     let stem = stem.rsplit(['/', '\\']).next().unwrap_or(stem);
     SpecError::new(format!("there is no model {}", quoted(name)))
         .note("there is neither a file nor a directory of this name")
-        .note("`fencepost models` lists the catalogue")
+        .note("`fencepost models` lists the built-in models")
         .help(catalogue::suggestion(stem))
 }
