@@ -101,7 +101,7 @@ impl Display for Faults {
             some(self.pauses, "pause"),
             some(self.partial_attempts, "attempt").map(|it| it + " that reached only some servers"),
             some(self.lost_messages, "lost message"),
-            some(self.doubled_requests, "doubled request"),
+            some(self.doubled_requests, "duplicated request"),
             match self.crashes {
                 crashes @ 2.. => Some(format!("{crashes} crashes")),
                 crashes => some(crashes, "crash"),

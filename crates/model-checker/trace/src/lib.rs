@@ -63,7 +63,7 @@ pub use fencepost_escape as escape;
 pub use frame::{DataValue, Frame};
 pub use leases::{LeaseEnd, LeaseInterval};
 pub use metadata::Metadata;
-pub use narrate::{describe_event, event_wordings, step_wordings};
+pub use narrate::{describe_event, event_wordings, former_wording, step_wordings};
 pub use phrase::capital;
 pub use snapshot::Snapshot;
 pub use state_text::{StateDescription, describe_node};

@@ -73,7 +73,7 @@ pub fn hindrance(trace: &Trace, position: usize, thread: ThreadId) -> Option<Str
                 return None;
             }
             let operation = &program.callee(call).name;
-            format!("waits for the answer to {}", phrase::plain(operation))
+            format!("waits for the response to {}", phrase::plain(operation))
         }
     };
     Some(format!("{} {status}", phrase::thread(program, thread)))

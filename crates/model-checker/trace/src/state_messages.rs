@@ -40,12 +40,12 @@ impl InFlight<'_> {
             } => {
                 let values: Vec<_> = operation.answers.iter().zip(values).map(describe).collect();
                 if values.is_empty() {
-                    format!("answer to {name}: accepted")
+                    format!("response to {name}: accepted")
                 } else {
-                    format!("answer to {name}: {}", values.join(", "))
+                    format!("response to {name}: {}", values.join(", "))
                 }
             }
-            _ => format!("answer to {name}: refused"),
+            _ => format!("response to {name}: refused"),
         }
     }
 

@@ -17,7 +17,7 @@ use crate::{Frame, Trace, phrase, state_messages, time, variables};
 
 const VIOLATES: &str = "the last event violates";
 const REACHES: &str = "the last event reaches";
-const NOTE: &str = "tolerated in the last event:";
+const NOTE: &str = "the last event violates, without failing the check,";
 
 /// A state: its services, clients and messages in flight. As text, `*` marks what has changed.
 #[derive(Clone, Debug, Serialize)]
@@ -271,7 +271,7 @@ fn thread_status(trace: &Trace, now: &Frame, thread: ThreadId) -> String {
             );
         }
         Some(None) => text += "; paused",
-        None if variables::has_acted(now, thread) => text += "; has acted in this tick",
+        None if variables::has_acted(now, thread) => text += "; has already run in this tick",
         None => {}
     }
     text

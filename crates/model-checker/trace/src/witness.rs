@@ -22,6 +22,6 @@ pub(crate) fn witness(trace: &Trace, property: CheckId) -> Result<Witness, Strin
     {
         Ok(witness)
     } else {
-        Err("it needs a second round of the loop".to_string())
+        Err("the violation needs a second round of the loop".to_string())
     }
 }

@@ -85,8 +85,8 @@ impl Trace {
         let interval = time::interval(program, lease.start, lease.promised);
         let end = lease.end.filter(|end| *end <= self.steps[position].tick);
         Some(match end {
-            Some(end) => format!("{interval}, over since {}", time::short(program, end)),
-            None => format!("{interval}, live"),
+            Some(end) => format!("{interval}, ended at {}", time::short(program, end)),
+            None => format!("{interval}, still valid"),
         })
     }
 }

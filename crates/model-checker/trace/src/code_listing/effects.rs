@@ -80,9 +80,9 @@ impl Execution<'_> {
                         token,
                         ..
                     } if it == *lock => Some(match (now, token) {
-                        (false, _) => "its timer is over".to_string(),
-                        (true, None) => "acts as holder".to_string(),
-                        (true, Some(token)) => format!("acts as holder with token {token}"),
+                        (false, _) => "its timer has expired".to_string(),
+                        (true, None) => "believes it holds the lock".to_string(),
+                        (true, Some(token)) => format!("believes it holds the lock with token {token}"),
                     }),
                     _ => None,
                 });
@@ -250,10 +250,10 @@ impl Execution<'_> {
             .find(|it| it.thread() == Some(thread) || variables::is_stopped(&it.after, thread));
         let Some(next) = next else {
             let is_past = position + 1 < trace.steps.len() && trace.loop_from.is_none();
-            return is_past.then(|| ("has not gone on by the last step".to_string(), None));
+            return is_past.then(|| ("is still waiting at the last step".to_string(), None));
         };
         let length = time::duration(trace.program(), next.tick - trace.steps[position].tick);
-        (next.thread() == Some(thread)).then(|| (format!("goes on after {length}"), None))
+        (next.thread() == Some(thread)).then(|| (format!("continues after {length}"), None))
     }
 }
 

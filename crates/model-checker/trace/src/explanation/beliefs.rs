@@ -60,7 +60,7 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
         let at = context.time(dropped);
         let text = match ended_timer(context, party, dropped..until) {
             Some(_) if context.has_storage() => {
-                format!("{name}'s own deadline passes at {at}, but its work goes on")
+                format!("{name}'s own deadline passes at {at}, but {name} keeps working")
             }
             Some((timer, true)) => {
                 format!("{name}'s `{timer}` timer ends at {at}, but {actor} has already checked it")
@@ -69,10 +69,10 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
                 format!("{name}'s `{timer}` timer ends at {at}, but {actor} keeps working")
             }
             None if context.has_storage() => {
-                format!("{name} gives up the lock at {at}, but its work goes on")
+                format!("{name} gives up the lock at {at}, but keeps working")
             }
             None => format!(
-                "{name} stops acting as holder at {at}{}, but {actor} keeps working",
+                "{name} gives up the lock at {at}{}, but {actor} keeps working",
                 context.cite(line)
             ),
         };
@@ -86,7 +86,7 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
     } else if let Some(held) = (lost + 1..until).rfind(|it| !believes(*it) && believes(it + 1)) {
         (
             held,
-            format!("{name} begins to act as holder at {}", context.time(held)),
+            format!("{name} starts to believe that it holds the lock at {}", context.time(held)),
         )
     } else {
         return party.thread.and(refusal(context, party, lock, lost..until));
@@ -142,7 +142,7 @@ fn refusal(
     })?;
     let position = request.position;
     let text = format!(
-        "{} is refused at {}{}",
+        "{} is rejected at {}{}",
         context.actor(position),
         context.time(position),
         context.cite(context.call_site(request))
@@ -220,7 +220,7 @@ pub(super) fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact
         context.trace.steps[started].observes(|it| matches!(it, Observation::Heard { .. }));
     let set = if is_restart { "restarted" } else { "set" };
     let when = if takes_answer {
-        " after the answer"
+        " after the response"
     } else {
         ""
     };
@@ -258,7 +258,7 @@ pub(super) fn late_notice(context: &Context<'_>, party: &Party, lost: usize) -> 
         return Some(Fact::new(
             Rank::Reason,
             lost,
-            format!("No notice is sent after {test}"),
+            format!("No notification is sent after {test}"),
         ));
     };
     let taken = context.first_observing(lost..party.until, |it| {
@@ -279,7 +279,7 @@ fn notice(context: &Context<'_>, position: usize, id: u8) -> String {
         |it| matches!(it, Instruction::Notify { notice, .. } if *notice == id),
     );
     let name = plain(&context.program.notices[usize::from(id)].name);
-    format!("the notice `{name}`{}", context.cite(line))
+    format!("the notification `{name}`{}", context.cite(line))
 }
 
 /// States that a party's thread acts without asking for the lock, or shares the lock of another thread.
@@ -312,16 +312,16 @@ pub(super) fn without_grant(context: &Context<'_>, party: &Party) -> Option<Vec<
     }
     let leases = trace.steps[held].after.holders[usize::from(lock)].iter();
     let share = match leases.filter(|it| **it == Some(party.client)).count() {
-        0 => "without a grant".to_owned(),
+        0 => String::new(),
         count => format!(
-            "with {count} of {} leases",
+            " with {count} of {} leases",
             phrase::servers_of(context.program, lock)
         ),
     };
     let test = Test::before_hold(context, held);
     let after = test.and_then(|it| context.quote(it.at)).unwrap_or_default();
     let text = format!(
-        "{} acts as holder at {} {share}{}",
+        "{} wrongly believes at {} that it holds the lock{share}{}",
         context.name(party.client),
         context.time(held),
         phrase::prefixed(", after ", &after)
@@ -375,10 +375,10 @@ pub(super) fn writes_without_grant(
         "write"
     };
     let text = format!(
-        "{} {verb}{} without a grant{}",
+        "{} {verb}{} without holding {}",
         phrase::names(context.program, &clients),
         phrase::prefixed(" ", &context.value_name(data).unwrap_or_default()),
-        phrase::of_lock(context.program, lock)
+        phrase::lock(context.program, lock)
     );
     let fact = Fact::new(Rank::Cause, last.step, text).of_access(true);
     Some(fact.about(Some(Subject::NoGrant)))

@@ -121,7 +121,7 @@ fn answer(context: &Context<'_>, test: Test<'_>) -> Option<String> {
     let result = match context.all_answer(test.position, Response::Yes) {
         true if test.can_refuse() => "passes",
         true => "tests",
-        false if context.all_answer(test.position, Response::No) => "is refused after",
+        false if context.all_answer(test.position, Response::No) => "is rejected after",
         false => return None,
     };
     Some(format!(
@@ -163,7 +163,7 @@ fn outdated_read(context: &Context<'_>, outdated: &OutdatedUse, party: &Party) -
     let reads = if is_last {
         "last reads"
     } else {
-        "reads the copy for its write"
+        "reads the value for its write"
     };
     let request = *context.executed(read).first()?;
     let acquired = party.acquired.filter(|it| read < *it);

@@ -24,10 +24,13 @@ pub(super) fn notes(context: &Context<'_>, witness: &Witness) -> Vec<String> {
     match witness {
         Witness::GrantOverlap(_, it) | Witness::DoubleGrant(it) => context.shortened(it),
         Witness::LostUpdate(it) if it.has_no_basis => vec![
-            "Nothing was read for the write, so it starts from the initial value. If that is not meant, write `blind`, or `from` a snapshot.".to_owned(),
+            "The client has not read anything, so its write counts as computed from the initial \
+             value. If you did not intend that, mark the write as `blind`, or name the snapshot \
+             that it is computed from with `from`.".to_owned(),
         ],
         Witness::StaleRead(it) if it.has_no_basis => vec![
-            "The thread has read nothing, so it serves the initial value. If that is not meant, `serve` a snapshot.".to_owned(),
+            "The thread has read nothing, so it serves the initial value. If you did not intend \
+             that, name a snapshot after `serve`.".to_owned(),
         ],
         _ => Vec::new(),
     }
@@ -45,14 +48,14 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
         Witness::DoubleGrant(it) => context.overlap(it, "grant") + &context.permits(it),
         // The holders have different locks that exclude each other, so each holder is named with its lock.
         Witness::BeliefOverlap(it) if it.others[0].lock != it.new.lock => {
-            let acts = |it: &Claim| {
+            let believes = |it: &Claim| {
                 format!(
-                    "{} acts as holder{}",
+                    "{} believes that it holds {}",
                     context.party(it.client, it.rival),
-                    phrase::of_lock(program, it.lock)
+                    phrase::lock(program, it.lock)
                 )
             };
-            let holders: Vec<_> = witness.claims().iter().map(acts).collect();
+            let holders: Vec<_> = witness.claims().iter().map(believes).collect();
             format!(
                 "{}Now {}{}",
                 work::sentences(context, witness),
@@ -70,7 +73,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             };
             let holders: Vec<_> = witness.claims().iter().map(since).collect();
             format!(
-                "{}Now {} {} act as holder of {}: {}{}",
+                "{}Now {} {} believe that they hold {}: {}{}",
                 work::sentences(context, witness),
                 holders.len(),
                 if witness.claims().iter().any(|it| it.rival.is_some()) {
@@ -118,10 +121,11 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
                 both.map(|it| format!("{} at {}", context.author(&it), context.time(it.step)));
             let effect = plain(&program.effects[usize::from(*effect)]);
             if context.has_storage() {
-                return format!("One job is carried out twice: by {first} and by {second}.");
+                return format!("The same job is done twice: by {first} and by {second}.");
             }
             format!(
-                "The effect {effect} was performed twice for one job: by {first} and by {second}."
+                "The effect {effect} was performed twice for the same job: by {first} and by \
+                 {second}."
             )
         }
         Witness::StaleDecision(it, effect) => context.stale_decision(it, *effect),
@@ -133,16 +137,16 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
         }
         Witness::UnlockedWrite(data, write) => {
             let guard = program.data[*data].guard;
-            let of_lock = guard
-                .map(|lock| phrase::of_lock(program, lock))
-                .unwrap_or_default();
+            let lock =
+                guard.map_or_else(|| "the lock".to_owned(), |lock| phrase::lock(program, lock));
             let (write, name) = (context.action(write, "write"), context.name(write.client));
-            format!("{write} was accepted while {name} had no valid grant{of_lock}.")
+            format!("{write} was accepted while {name} did not hold {lock}.")
         }
         Witness::BeliefWithoutEnd(it) => {
             let (name, lock) = (context.name(it.client), phrase::lock(program, it.lock));
             format!(
-                "{}{} {name} acts as holder of {lock} forever, without a quorum of valid leases.",
+                "{}{} {name} believes forever that it holds {lock}, although it does not have a \
+                 quorum of valid leases.",
                 work::sentences(context, witness),
                 context.loop_start()
             )
@@ -166,7 +170,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             context.action(second, "write")
         ),
         Witness::FailingLeader(it) => format!(
-            "{} {} stays holder of {}, but its calls to the data fail or hang forever.",
+            "{} {} keeps holding {}, but its calls to the data fail or hang forever.",
             context.loop_start(),
             context.name(it.client),
             phrase::lock(program, it.lock)
@@ -178,18 +182,20 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             plain(&program.services[*service].operations[usize::from(*operation)].name)
         ),
         Witness::LeakedLock(it) => format!(
-            "{} {} keeps {} without being a healthy holder.{}",
+            "{} {} keeps {} forever. Only a running client in code marked `indefinitely` may do \
+             that.{}",
             context.loop_start(),
             context.name(it.holders[0].client),
             phrase::lock(program, it.lock),
             context.keepers(it)
         ),
         Witness::LeakedMinorities(it) => format!(
-            "{} no quorum of {} is free: clients that have no quorum and no longer ask keep too many servers.",
+            "{} too few servers of {} are free to form a quorum. Clients that have stopped asking \
+             for the lock still keep leases on the other servers.",
             context.loop_start(),
             phrase::lock(program, it.lock)
         ),
-        Witness::UserProperty => "This decides the property.".to_string(),
+        Witness::UserProperty => "These steps decide the property.".to_string(),
         Witness::StuckLock(it) => context.contention(it, "nobody gets it again"),
         Witness::Starvation(it) => context.starvation(it),
         Witness::NoWorkDone(it) => context.contention(it, "no write is accepted"),
@@ -253,7 +259,7 @@ impl Context<'_> {
             .collect();
         let is = if others.len() == 1 { "is" } else { "are" };
         format!(
-            "{} begins while {} {is} still promised",
+            "{} begins while {} {is} still valid",
             self.claim(&conflict.new, noun),
             listed(&others)
         )
@@ -296,8 +302,9 @@ impl Context<'_> {
                 shortened.filter(|it| it.1 <= trace.steps[conflict.new.step].seen_at())?;
             let lock = &program.locks[claim.lock].name;
             Some(format!(
-                "{}'s renewal at {} made its lease end at {}, but a renewal never shortens a promise. \
-                 If the holder gives up the rest, write `revoke {}` before the assignment.",
+                "{}'s renewal at {} made its lease end at {}, but the lease still counts as valid \
+                 until the time that the server first promised. If the holder means to give up \
+                 the remaining time, write `revoke {}` before the assignment.",
                 self.name(claim.client),
                 self.time(position),
                 time::instant(program, end),
@@ -329,7 +336,8 @@ impl Context<'_> {
                     && missed.client != it.used.client =>
             {
                 format!(
-                    "{}, without the lock, lands between the read at {} and the write of the holder {}, and is lost.",
+                    "{}, without the lock, arrives between the read at {} and the write of the \
+                     holder {}, and is lost.",
                     self.action(missed, "write"),
                     self.time(read.step),
                     self.name(it.used.client),
@@ -337,7 +345,7 @@ impl Context<'_> {
             }
             Some((read, missed)) if read.step < missed.step && read.client == it.used.client => {
                 format!(
-                    "{} reads{} at {}, misses {}, and overwrites it.",
+                    "{} reads{} at {}, does not see {}, and overwrites it.",
                     self.author(&it.used),
                     prefixed(" ", &self.value_name(it.data).unwrap_or_default()),
                     self.time(read.step),
@@ -362,13 +370,14 @@ impl Context<'_> {
             )
         });
         format!(
-            "{reader} reads {value}{read}, and {} replaces that value. At {}, {reader} still {action} on the basis of its read.",
+            "{reader} reads {value}{read}, and {} replaces that value. At {}, {reader} still \
+             {action} based on the old value.",
             self.action(&it.missed[0], "write"),
             self.time(it.used.step),
         )
     }
 
-    /// "a value read at tick 1 that lacks B's write at tick 3".
+    /// "a value read at tick 1 that does not include B's write at tick 3".
     fn version(&self, outdated: &OutdatedUse) -> String {
         // The witness names the first replica of a replicated value, whichever was used.
         let data = phrase::value(self.program, outdated.data);
@@ -380,7 +389,7 @@ impl Context<'_> {
             None => format!("a version of {data}"),
         };
         match outdated.missed.first() {
-            Some(write) => format!("{version} that lacks {}", self.action(write, "write")),
+            Some(write) => format!("{version} that does not include {}", self.action(write, "write")),
             None => format!("an outdated version of {data}"),
         }
     }
@@ -409,10 +418,10 @@ impl Context<'_> {
         let detail = match (starved.is_ever_free, starved.polls) {
             (false, _) => format!("The lock is never free for {name}."),
             (true, false) => {
-                format!("The lock is free at times, but {name} waits and does not ask again.")
+                format!("The lock is free sometimes, but {name} waits and does not ask again.")
             }
             (true, true) => {
-                format!("The lock is free at times, but no attempt of {name} succeeds.")
+                format!("The lock is free sometimes, but every attempt of {name} fails.")
             }
         };
         format!(

@@ -165,7 +165,7 @@ pub(super) fn unreplicated(
         let fate = match last.call.stage {
             Stage::Sent => "has not arrived".to_owned(),
             Stage::Executed(Response::No) => {
-                format!("is refused{}", context.at(last.position))
+                format!("is rejected{}", context.at(last.position))
             }
             _ => return None,
         };

@@ -45,7 +45,7 @@ pub(super) fn facts(context: &Context<'_>, parties: &[Party]) -> Vec<Fact> {
     for position in positions {
         for (client, notice) in calls::lost_notices(context.trace, position) {
             let notice = plain(&context.program.notices[usize::from(notice)].name);
-            let text = format!("The notice `{notice}` to {} is lost", context.name(client));
+            let text = format!("The notification `{notice}` to {} is lost", context.name(client));
             facts.push(Fact::new(Rank::Cause, position, text));
         }
     }
@@ -177,7 +177,7 @@ fn lost_messages(context: &Context<'_>) -> Vec<Fact> {
         let (first, last) = (all[0], all[all.len() - 1]);
         let mut subject = context.request(&first.call) + &context.on_servers(&all);
         if first.call.stage == Stage::ReplyLost {
-            subject = format!("The answer to {subject}");
+            subject = format!("The response to {subject}");
         }
         let fate = if is_late(context, first) {
             "comes too late"

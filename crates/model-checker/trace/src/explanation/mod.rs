@@ -47,7 +47,7 @@ use parties::Party;
 pub use symptoms::Symptom;
 
 /// The target length of an explanation in characters, which is about four lines of a report.
-const LENGTH: usize = 275;
+const LENGTH: usize = 281;
 /// The facts always get at least this many characters, however long the last sentence is.
 const MIN_ROOM: usize = 150;
 
@@ -100,7 +100,7 @@ impl Explanation {
                 Ok(witness) => (Criteria::of_witness(trace, property, &witness), witness),
                 Err(why) if trace.violation(property).is_some() => {
                     return Explanation::new(format!(
-                        "Concrete replay does not confirm the violation of {name}: {why}."
+                        "Replaying the steps does not confirm the violation of {name}: {why}."
                     ));
                 }
                 Err(_) => {
@@ -118,7 +118,7 @@ impl Explanation {
         if harm.chars().count() > LENGTH {
             notes.insert(
                 0,
-                std::mem::replace(&mut harm, format!("This decides {name}.")),
+                std::mem::replace(&mut harm, format!("These steps decide {name}.")),
             );
         }
         let parties = parties::of(&context, &witness);

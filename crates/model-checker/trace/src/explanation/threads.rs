@@ -119,7 +119,7 @@ fn next_call(
         .find(|it| !is_passive(*it))?;
     let call = context.trace.instruction(place)?.request()?;
     let text = format!(
-        "{} has yet to run {}",
+        "{} still has to run {}",
         phrase::thread(program, thread),
         context.quote(place)?
     );
@@ -178,7 +178,7 @@ fn wait(context: &Context<'_>, thread: ThreadId, position: usize) -> Option<Fact
             let operation = &program.services[call.service].operations[usize::from(call.operation)];
             let client = context.name(program.client_of(thread));
             format!(
-                "{client}'s `{}` waits for an answer {period}",
+                "{client}'s `{}` waits for a response {period}",
                 plain(&operation.name)
             )
         }

@@ -106,8 +106,9 @@ fn split_vote(context: &Context<'_>, witness: &Witness) -> Option<Fact> {
     }
     rivals.retain(|client| is_recorded(position, *client));
     let text = format!(
-        "The attempts of {} keep splitting the servers, so none gets a quorum: a split vote. Random delays \
-         between attempts make that unlikely to last, but cannot rule it out",
+        "The attempts of {} keep splitting the servers, so no client gets a quorum (a split \
+         vote). Random delays between attempts make a long split vote unlikely, but cannot rule \
+         it out",
         phrase::names(context.program, &rivals)
     );
     Some(Fact::new(Rank::Cause, position, text).about(Some(Subject::SplitVote)))
@@ -136,7 +137,7 @@ fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize)
         }
         let is_endless = |it: &Entry| matches!(it, Entry::Store { new: Value::Grant { to: Some(it), left: None }, .. } if *it == client);
         let text = format!(
-            "{} at {} sets no expiry",
+            "{} at {} does not set an expiry",
             context.actor(acquired),
             context.time(acquired)
         );
@@ -193,7 +194,7 @@ fn idle_rule(context: &Context<'_>, waiter: ClientId, from: usize) -> Option<Fac
         let line = context.cite_span(code.source, &rule.span)?;
         let name = name.unwrap_or_default();
         let text = if rule.is_optional {
-            format!("The action{name}{line} need never happen")
+            format!("The action{name}{line} is optional, and never happens")
         } else {
             format!("The rule{name}{line} does not run")
         };
@@ -216,11 +217,11 @@ fn blocked(
     let what = match context.trace.instruction(place)? {
         _ if variables::pause_left(program, now, thread).is_some() => return None,
         Instruction::Await { notice, .. } => format!(
-            "for the notice `{}`",
+            "for the notification `{}`",
             plain(&program.notices[usize::from(*notice)].name)
         ),
         Instruction::Call(call) => {
-            format!("for the answer to `{}`", plain(&program.callee(call).name))
+            format!("for the response to `{}`", plain(&program.callee(call).name))
         }
         Instruction::WaitUntil(_) => "at a `wait until`".to_owned(),
         Instruction::Wait { .. } => "at a `wait`".to_owned(),
@@ -332,11 +333,11 @@ fn repeats(
     let result = if refused.is_none() {
         context.cite(context.call_site(request))
     } else if !context.all_answer(request.position, Response::No) {
-        with_reason.then(|| ", which some servers refuse".to_owned())?
+        with_reason.then(|| ", which some servers reject".to_owned())?
     } else if with_reason {
         let test = Test::of_request(context, request.position).and_then(|it| it.describe());
         format!(
-            ", which is refused{}",
+            ", which is rejected{}",
             prefixed(" after ", &test.unwrap_or_default())
         )
     } else {
@@ -344,7 +345,7 @@ fn repeats(
         let changes = changes::of_service(context.trace, request.position, request.call.service);
         let change = changes.first()?;
         format!(
-            ", which is refused but sets {} = {}",
+            ", which is rejected but sets {} = {}",
             change.name, change.value
         )
     };

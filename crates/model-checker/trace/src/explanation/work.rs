@@ -25,7 +25,7 @@ pub(super) fn clause(context: &Context<'_>, claim: &Claim) -> Option<String> {
         context.quote((code, pc + u16::from(is_label)))
     });
     let line = line.map(|it| format!(", at {it}")).unwrap_or_default();
-    Some(format!("{client}'s thread `{name}` is still at work{line}"))
+    Some(format!("{client}'s thread `{name}` is still working{line}"))
 }
 
 /// One sentence for each such thread of a witness, each followed by a space.

@@ -1,4 +1,4 @@
-//! Generates the wordings that release 0.1 used for steps. They are no longer printed.
+//! Generates the wordings that earlier releases used for steps. They are no longer printed.
 //!
 //! A stored schedule selects each step by its wording, so the old wordings must still be recognised. An *alias* is such an old
 //! wording. A *lane* is a client's column in the timeline, and a *summary* is the one-line description of a step.
@@ -11,9 +11,33 @@ use super::{Narration, Narrator};
 use crate::calls::Stage;
 use crate::phrase::{self, data_suffix, lock_suffix};
 
+/// Returns the text of a step or an event with the phrases that earlier releases used for `hold`, `drop` and labels.
+#[must_use]
+pub fn former_wording(program: &Program, text: &str) -> String {
+    let mut text = text.replace("is at step ", "is at ");
+    for lock in program.locks.keys() {
+        let (name, of) = (phrase::lock(program, lock), phrase::of_lock(program, lock));
+        for (new, old) in [("believes", "acts"), ("believing", "acting")] {
+            text = text.replace(
+                &format!("{new} it holds {name}"),
+                &format!("{old} as holder{of}"),
+            );
+        }
+    }
+    text
+}
+
+/// Adds variants of the wordings with the former phrases and with the former numbering.
+pub(super) fn with_former_wordings(program: &Program, mut wordings: Vec<String>) -> Vec<String> {
+    let added = wordings.iter().map(|it| former_wording(program, it));
+    let added: Vec<_> = added.filter(|it| !wordings.contains(it)).collect();
+    wordings.extend(added);
+    with_former_numbers(program, wordings)
+}
+
 /// Adds variants of the wordings with the old numbering, which counted the servers of protected values from 0, and numbered the ids
 /// of all clients in one sequence.
-pub(super) fn with_former_numbers(program: &Program, mut wordings: Vec<String>) -> Vec<String> {
+fn with_former_numbers(program: &Program, mut wordings: Vec<String>) -> Vec<String> {
     let former = |text: &String| {
         let mut text = text.clone();
         for data in &program.data {

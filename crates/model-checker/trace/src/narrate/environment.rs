@@ -34,8 +34,8 @@ impl Narrator<'_> {
                 Observation::Believes { client, lock, now } => {
                     let when = if now { "again" } else { "no longer" };
                     let text = format!(
-                        "{when} acts as holder{}",
-                        phrase::of_lock(self.program, lock)
+                        "{when} believes it holds {}",
+                        phrase::lock(self.program, lock)
                     );
                     out.summary.push(format!("{} {text}", self.name(client)));
                     out.row.act(client, &text, TextStyle::Plain);

@@ -24,6 +24,7 @@ use crate::calls::{self, Call};
 use crate::timeline::cell::{NBSP, TextStyle};
 use crate::timeline::row::Row;
 use crate::{Frame, Step, Trace, phrase, time};
+pub use aliases::former_wording;
 
 /// The texts of one step.
 #[derive(Default)]
@@ -124,7 +125,7 @@ pub fn event_wordings(model: &Product, node: &ProductState, event: &Event) -> Ve
     };
     let narration = Narration::of(&trace, 0);
     let wordings = [vec![narration.summary()], narration.aliases].concat();
-    aliases::with_former_numbers(trace.program(), wordings)
+    aliases::with_former_wordings(trace.program(), wordings)
 }
 
 /// The lane text of the thread step `next` after `events`, followed by its aliases. Empty on a model error.
@@ -139,7 +140,7 @@ pub fn step_wordings(model: &Product, events: &[Event], next: &Event) -> Vec<Str
     let Narration { row, aliases, .. } = Narration::of(&trace, trace.steps.len() - 1);
     let lane = row.actions.into_iter().map(|(_, text, _)| text);
     let wordings = lane.chain(aliases).map(|it| it.replace(NBSP, " "));
-    aliases::with_former_numbers(trace.program(), wordings.collect())
+    aliases::with_former_wordings(trace.program(), wordings.collect())
 }
 
 /// The step that is being narrated, with the state before the step and the calls that the step makes or advances.

@@ -133,7 +133,7 @@ impl Narrator<'_> {
             Observation::Held {
                 lock, token, now, ..
             } => {
-                let text = format!("acts as holder{}", phrase::of_lock(program, lock));
+                let text = format!("believes it holds {}", phrase::lock(program, lock));
                 let token = token
                     .map(|it| format!(" with token {it}"))
                     .unwrap_or_default();
@@ -144,7 +144,7 @@ impl Narrator<'_> {
                 }
             }
             Observation::Dropped(_, lock) => {
-                format!("stops acting as holder{}", phrase::of_lock(program, lock))
+                format!("stops believing it holds {}", phrase::lock(program, lock))
             }
             Observation::Served(_, data, ..) => {
                 format!("serves its copy of {}", phrase::data(program, data))
@@ -329,7 +329,7 @@ impl Narrator<'_> {
             return action
                 .shown("goes on".to_string() + &prefixed(" to ", &next.unwrap_or_default()));
         };
-        let text = format!("is at {label}");
+        let text = format!("is at step {label}");
         action.shown(text.clone()).summary(text)
     }
 }

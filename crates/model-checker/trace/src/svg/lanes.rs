@@ -396,7 +396,7 @@ fn server_lanes(
     let lane = |((spans, ..), group): ((Vec<Span>, _, _), Vec<Actor>)| Lane {
         numbers: match actors.len() {
             1 => Vec::new(),
-            all if all == group.len() => vec![format!("all {all}")],
+            all if all == group.len() => vec![format!("all {all}"), "servers".to_owned()],
             _ => wrapped(&phrase::numbers(&servers(&group))),
         },
         ..Lane::new(group, spans)

@@ -23,14 +23,14 @@ pub(super) struct Access {
 }
 
 impl Access {
-    /// "read under token 1", "token 1 overwrites token 2".
+    /// "read with token 1", "token 1 overwrites token 2".
     pub(super) fn text(self) -> Option<String> {
         let named = |token| non_breaking(&format!("token {token}"));
         let token = named(self.token?);
         Some(match self.overwritten {
             Some(other) => format!("{token} overwrites {}", named(other)),
-            None if self.is_write => format!("write under {token}"),
-            None => format!("read under {token}"),
+            None if self.is_write => format!("write with {token}"),
+            None => format!("read with {token}"),
         })
     }
 }

@@ -46,7 +46,7 @@ fn fault_word<'a>(program: &'a Program, step: &Step) -> &'a str {
 fn witness_words(witness: &Witness) -> Vec<(usize, &'static [&'static str])> {
     let (claim, action): (&[_], &[_]) = match witness {
         Witness::BeliefOverlap(_) | Witness::BeliefWithoutEnd(_) => {
-            (&["as holder", "acquires"], &[])
+            (&["it holds the lock", "acquires"], &[])
         }
         _ => (
             &["[", "is copied"],
@@ -151,8 +151,8 @@ fn assert_observed(trace: &Trace, cause: &str) {
     const EVENTS: [&str; 5] = [
         " acquires the lock",
         "'s write",
-        " begins to act as holder",
-        " acts as holder",
+        " starts to believe that it holds the lock",
+        " wrongly believes",
         "'s lease",
     ];
     let program = trace.program();

@@ -43,13 +43,14 @@ fn report(model: &str, property: Property, expected: &[&str]) -> String {
 
 snapshot_tests! {
     a_belief_dates_from_the_latest_hold: "node-of-old-session", BeliefOverlap,
-        ["A begins to act as holder at tick 6", "A since tick 6"];
+        ["A starts to believe that it holds the lock at tick 6", "A since tick 6"];
     a_minority_of_leases_is_not_a_denial: "quorum-of-reachable", BeliefOverlap,
-        ["B's `ping` on servers 3-5 is lost", "B acts as holder at tick 2 with 2 of 5 leases"];
+        ["B's `ping` on servers 3-5 is lost",
+         "B wrongly believes at tick 2 that it holds the lock with 2 of 5 leases"];
     a_stuck_lock_needs_no_holder: "fair-lock-drift", StuckLock,
-        ["B crashes", "A repeats `acquire`, which is refused"];
+        ["B crashes", "A repeats `acquire`, which is rejected"];
     a_stale_copy_names_its_server: "zombie-controller", StaleRead,
-        ["A's `elect` on server 1 sets `cache`", "lacks A's write at tick 4"];
+        ["A's `elect` on server 1 sets `cache`", "does not include A's write at tick 4"];
     a_client_can_overwrite_its_own_write: "late-produce", StaleOverwrite,
         ["sent at tick 2, is still in flight", "overwrites A's write"];
     an_effect_is_shown_beside_a_release: "prefetch-outwaits", DuplicateEffect,

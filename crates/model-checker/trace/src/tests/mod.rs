@@ -79,7 +79,7 @@ fn a_notice_that_a_partition_drops_is_named() {
         Property::DuplicateEffect,
     );
     assert!(
-        explanation.contains("The notice `paid` to A is lost"),
+        explanation.contains("The notification `paid` to A is lost"),
         "{explanation}"
     );
 }

@@ -17,7 +17,7 @@ pub(super) fn draw(trace: &Trace, columns: usize) -> String {
         return format!("{}\n", verdict(trace));
     }
     let rows = rows(trace);
-    let mut text = "Leases granted, as half-open intervals:\n".to_string();
+    let mut text = "Leases granted, as [start, end), where the end is not included:\n".to_string();
     for line in lines(&rows, columns) {
         text.push_str(line.trim_end());
         text.push('\n');
@@ -63,7 +63,7 @@ fn ending(trace: &Trace, lease: &LeaseInterval) -> String {
             format!("freed by {} at {}", name(client), at(tick))
         }
         Some(LeaseEnd::GrantedOver(client, tick)) => {
-            format!("granted over to {} at {}", name(client), at(tick))
+            format!("replaced by a lease to {} at {}", name(client), at(tick))
         }
         Some(LeaseEnd::Revoked) => "revoked".to_string(),
         Some(LeaseEnd::Forgotten(tick)) => format!("forgotten at {}", at(tick)),
@@ -116,7 +116,7 @@ pub fn verdict(trace: &Trace) -> &'static str {
         }
         (2.., true) if is_shared => "Leases overlap only as the shared grant allows.",
         (_, false) => "Two leases of one server OVERLAP.",
-        (1, true) => "One lease cannot overlap another.",
+        (1, true) => "There is only one lease, so no leases overlap.",
         (_, true) => "No two leases of one server overlap.",
     }
 }

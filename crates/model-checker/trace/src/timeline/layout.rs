@@ -130,7 +130,7 @@ impl Layout {
         let breaks_words = widths.iter().zip(&longest_words).any(|it| it.0 < it.1);
         if breaks_words && !self.clocks.is_empty() && trace.program().timing.is_some() {
             return self.without_clocks().table(trace, rows)
-                + "No room for the clocks' readings.\n";
+                + "The table is too narrow to show the clocks.\n";
         }
         let mut text = String::new();
         self.put(&mut text, &titles, &widths);

@@ -15,7 +15,7 @@ pub(super) fn draw(trace: &Trace, lines: &[Line], layout: &Layout, width: usize)
     entries.extend(
         layout
             .has_source()
-            .then(|| "line: in the model file".to_string()),
+            .then(|| "line: the line number in the model file".to_string()),
     );
     entries.extend(
         precision(trace.program())
@@ -41,7 +41,7 @@ fn entries(trace: &Trace, lines: &[Line], layout: &Layout) -> Vec<String> {
                 if is_early || trace.late_expiry(lease).is_some() {
                     format!("{interval}: a lease that is promised until {end}")
                 } else {
-                    format!("{interval}: a lease that has expired at {end}")
+                    format!("{interval}: a lease that expires at {end}")
                 }
             }
             None => format!("{interval}: a lease without a fixed expiry"),
@@ -63,20 +63,25 @@ fn entries(trace: &Trace, lines: &[Line], layout: &Layout) -> Vec<String> {
         entries.push("⋮: time passes".to_string());
     }
     if has_row(&|row| row.is_repetition) {
-        entries.push("×N: N similar steps, with the values of the last".to_string());
+        entries.push("×N: N similar steps, shown with the values of the last step".to_string());
     }
     if trace.grants().any(|grant| grant.token.is_some()) {
-        entries.push("token: the number of a grant".to_string());
+        entries.push("token: the fencing token, which numbers the holders".to_string());
     }
     if variables::has_bar(trace.program()) {
         entries.push("bar: the highest token the resource has seen".to_string());
     }
-    let has_instant = |row: &Row| {
-        let cells = row.services.iter().flat_map(|it| &it.0).map(|it| &it.0);
-        let mut texts = cells.chain(row.actions.iter().map(|it| &it.1));
-        texts.any(|it| it.contains(&assignment("", "now")))
+    let has_text = |part: &str| {
+        has_row(&|row| {
+            let cells = row.services.iter().flat_map(|it| &it.0).map(|it| &it.0);
+            let mut texts = cells.chain(row.actions.iter().map(|it| &it.1));
+            texts.any(|it| it.contains(part))
+        })
     };
-    if has_row(&has_instant) {
+    if has_text("''") {
+        entries.push("'': the initial value, to which each writer appends its name".to_string());
+    }
+    if has_text(&assignment("", "now")) {
         entries.push("now: the true time of the row".to_string());
     }
     if trace

@@ -237,7 +237,7 @@ impl<'a> Story<'a> {
             if !program.sharing.is_implicit() {
                 self.add_leases(client, lock);
             }
-            let name = format!("acts as holder{}", phrase::of_lock(program, lock));
+            let name = format!("believes it holds {}", phrase::lock(program, lock));
             let acts = rows.acts_as_holder(client, lock);
             self.add_bars(
                 (actor, Track::Holder(lock)),
@@ -408,7 +408,7 @@ impl<'a> Story<'a> {
             Event::Pause(_) | Event::Part { .. } => return,
             _ if step.faults == 0 => return,
             _ if step.observes(|it| matches!(it, Observation::Doubled { .. })) => {
-                (own(), MarkKind::Fault, "doubled request")
+                (own(), MarkKind::Fault, "duplicated request")
             }
             _ => (own(), MarkKind::Lost, "lost message"),
         };

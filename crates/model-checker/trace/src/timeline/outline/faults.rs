@@ -125,8 +125,8 @@ impl Outline<'_> {
                     .any(|note| (note.at.position, note.column) == (first.position, losses.column));
             let text = match (trace.occurrences(&issued), losses.is_answer) {
                 (1, false) => format!("a {noun}{to} is lost"),
-                (1, true) if has_request => "the answer is lost".to_owned(),
-                (1, true) => format!("answer to its {noun}{to} is lost"),
+                (1, true) if has_request => "the response is lost".to_owned(),
+                (1, true) => format!("response to its {noun}{to} is lost"),
                 (count, false) => format!("{count} {noun}s{to} lost until {until}"),
                 (count, true) => format!("{count} {noun}s{to} unanswered until {until}"),
             };

@@ -162,7 +162,7 @@ impl Outline<'_> {
                     }
                     _ if !before || now || !self.goes_on(client, position) => continue,
                     Observation::Dropped(..) if self.releases(position) => continue,
-                    Observation::Dropped(..) => format!("gives up {name}, but works on"),
+                    Observation::Dropped(..) => format!("gives up {name}, but keeps working"),
                     _ if step.after.is_paused(program, client) => continue,
                     _ => "its own deadline passes".to_owned(),
                 };
@@ -483,7 +483,7 @@ impl Outline<'_> {
                     && program.client_of(request.call.thread) == client
             });
             if let Some(at) = first.map(Moment::of) {
-                let note = self.add(at, Column::Client(client), "asks in vain");
+                let note = self.add(at, Column::Client(client), "asks without success");
                 (note.style, note.is_background) = (TextStyle::Refused, true);
             }
             for (position, step) in trace.steps.iter().enumerate().skip(from) {

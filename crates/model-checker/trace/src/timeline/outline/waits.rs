@@ -31,7 +31,7 @@ impl Reason {
             Reason::AwaitsStorage => format!("waits {length} for the storage"),
             Reason::Works => format!("works for {length}"),
             Reason::IsHeldUp => format!("is held up for {length}"),
-            Reason::Holds => format!("acts as holder for {length}"),
+            Reason::Holds => format!("uses the lock for {length}"),
             Reason::AwaitsLock => format!("waits {length} for the lock"),
         }
     }
