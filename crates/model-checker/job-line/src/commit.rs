@@ -50,7 +50,7 @@ pub(crate) fn problem_at(job: &Job, position: Position) -> Option<Problem> {
     if *operation == Operation::Commit && waiting().next().is_none() {
         return problem(
             "`commit` has nothing to commit",
-            "put it after a change of the main database, or leave it out",
+            "put `commit` after a step that changes the main database, or leave it out",
         );
     }
     if job.commit_of(position.step).is_some() {

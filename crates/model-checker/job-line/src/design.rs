@@ -152,7 +152,7 @@ impl Design {
             );
         }
         (!blind.is_empty())
-            .then(|| format!("the writes of {} build on no read", listed(blind, "and")))
+            .then(|| format!("the writes of {} are not computed from a read", listed(blind, "and")))
     }
 
     /// The properties that apply to the jobs.

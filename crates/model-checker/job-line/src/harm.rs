@@ -59,7 +59,7 @@ impl Harm {
             Harm::DuplicateEffect => "nothing is called or updated twice for one unit of work",
             Harm::LostWork => "no work is lost or left half done",
             Harm::StaleCache => "the cache does not stay stale",
-            Harm::StuckLock => "the workers never wait for each other's keys",
+            Harm::StuckLock => "the workers never wait for each other's locks",
         }
     }
 
@@ -108,13 +108,13 @@ impl Harm {
         let applies = |job: &Job| job.positions().any(|position| self.concerns(job, position));
         (!jobs.iter().any(applies)).then_some(match self {
             Harm::LostUpdate => "no write or delete is based on a read",
-            Harm::StaleOverwrite => "no blind write follows a `lock`",
+            Harm::StaleOverwrite => "after a `lock`, no job writes a row that it has not read",
             Harm::StaleDecision => "no call or change follows a read",
             Harm::InterleavedWrites => "no change comes before its job's first read",
             Harm::DuplicateEffect => "there is no call or insert, and no write is based on a read",
             Harm::LostWork => "there is no change and no call",
             Harm::StaleCache => "no job fills the cache",
-            Harm::StuckLock => "no job waits for a key while it holds another",
+            Harm::StuckLock => "no job waits for a lock while it holds another lock",
         })
     }
 }

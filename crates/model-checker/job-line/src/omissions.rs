@@ -67,15 +67,15 @@ fn step_as_row(jobs: &[Job], operation: &Operation) -> Option<Problem> {
         .filter(is_step)
         .find(|row| uses(row) == 1)?;
     problem(
-        format!("`{row}` is a step, but follows a comma"),
-        "separate the steps with `;`. If it is a row, name it first",
+        format!("`{row}` is the name of a step, but after a comma it is read as a row"),
+        "separate the steps with `;`. If it really is a row, put it first in the list",
     )
 }
 
 fn option_as_key(operation: &Operation) -> Option<Problem> {
     let key = operation.locked_key()?;
     problem(
-        format!("`{key}` is not a key, and `lock` has no options"),
+        format!("`{key}` would be read as the name of a lock, because `lock` does not take options"),
         for_option_of_lock(key)?,
     )
 }
@@ -97,10 +97,11 @@ fn constant_row(jobs: &[Job], job: &Job, read: Position, row: &String) -> Option
         .filter(|position| *position > read && !changes(row));
     let dependent = job.at(later.find(relies_on_it)?);
     problem(
-        format!("no job changes `{row}`, so nothing tests what follows from its read"),
+        format!("no job changes `{row}`, so the check cannot test the steps that depend on reading it"),
         format!(
-            "`{dependent}` may depend on it. Use one name for what is tested and what is changed, or add the job that \
-             changes `{row}`. Leave the read out only if nothing can change what it reads"
+            "`{dependent}` may depend on it. Use the same name for the row that is read and the \
+             row that is changed, or add the job that changes `{row}`. Leave the read out only if \
+             nothing can change what it reads"
         ),
     )
 }
@@ -111,7 +112,7 @@ fn empty_cache(jobs: &[Job], operation: &Operation) -> Option<Problem> {
         return None;
     }
     problem(
-        "no job fills the cache, so nothing tests whether it stays stale",
-        "add its reader as a job, such as `on request: read row; fill cache`",
+        "no job fills the cache, so the check cannot test whether the cache stays stale",
+        "add the code that fills the cache as a job, such as `on request: read row; fill cache`",
     )
 }

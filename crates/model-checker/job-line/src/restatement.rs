@@ -41,7 +41,7 @@ impl Restatement {
         };
         let waiting = Revision::unchanged(jobs).with(&[Edit::WaitForLock]);
         let waiting = waiting.map(|revision| Restatement {
-            question: "Is a message delivered again if its lock is taken?".to_owned(),
+            question: "Is a message delivered again if another worker holds its lock?".to_owned(),
             jobs: revision.jobs,
         });
         vec![
@@ -114,7 +114,7 @@ fn skip_when_done(job: &Job, read: Position) -> Option<OfJob> {
         *is_pending = true;
     }
     (pending != *job).then(|| OfJob {
-        question: format!("Does the job skip once `{change}` is done?"),
+        question: format!("Does the job skip its work once `{change}` is done?"),
         job: pending,
     })
 }

@@ -94,7 +94,7 @@ fn of_rows(places: &HashMap<&String, Place>, job: &Job, operation: &Operation) -
         {
             return problem(
                 format!(
-                    "a job `on {}` cannot use `{row}`, which is a row per {unit}",
+                    "a job `on {}` cannot use `{row}`, because each {unit} has its own `{row}`",
                     job.trigger.words()
                 ),
                 format!("leave `per {unit}` out, so that the jobs share the row"),
@@ -135,7 +135,7 @@ fn in_transaction(job: &Job, position: Position) -> Option<Problem> {
     match (first.store(), operation.store()) {
         (_, None) if step.operations.len() > 1 => problem(
             format!("`{operation}` cannot be part of a transaction"),
-            "`and` joins only steps of the database itself; write `;` instead",
+            "`and` can join only steps that use the database; write `;` instead",
         ),
         (Some(other), Some(own)) if other != own => problem(
             format!("`{first}` and `{operation}` cannot be one transaction"),
@@ -158,7 +158,7 @@ fn of_place(earlier: &[Job], job: &Job, position: Position) -> Option<Problem> {
         .filter(|other| other.locked_key() == Some(key))
         .find(|other| other.is_advisory_lock() != operation.is_advisory_lock())?;
     problem(
-        format!("`{operation}` and `{other}` are two locks with one key"),
+        format!("`{operation}` and `{other}` are two locks with the same key"),
         "they do not exclude each other, so give them different keys. If they are the same lock, write them the same way",
     )
 }
@@ -182,7 +182,7 @@ fn in_order(job: &Job, position: Position) -> Option<Problem> {
         Operation::Lock { key, .. } if held.contains(&key.as_str()) => problem(
             format!("`{operation}` would wait for the job's own lock"),
             format!(
-                "write `{}` before it, or name another key",
+                "write `{}` before it, or give the second lock another name",
                 with_key_name("unlock", key)
             ),
         ),
@@ -218,11 +218,12 @@ fn in_order(job: &Job, position: Position) -> Option<Problem> {
             )
         }
         Operation::FillCache { .. } if job.known_rows(position).is_empty() => problem(
-            "`fill cache` needs a read to copy",
+            "`fill cache` needs an earlier read, whose result it stores",
             "write `read row` before it",
         ),
         _ if operation.uses_record() && job.trigger == Trigger::Request => problem(
-            format!("`{operation}` needs a record of the work, which a request does not have"),
+            format!("`{operation}` needs a deduplication record, which a job `on request` does not \
+                 have"),
             "if the same work can be attempted again, begin with `on message:` or `on schedule:`",
         ),
         _ => None,
@@ -243,7 +244,7 @@ fn of_token(earlier: &[Job], job: &Job, position: Position) -> Option<Problem> {
         |other: &Job| other.operations().any(shares_row) && keys(other) != keys(job);
     if operation.is_from_replica() {
         problem(
-            "a replica cannot store a token",
+            "a replica cannot store a fencing token",
             "leave out `from replica` or `with token`",
         )
     } else if job.held_keys(position.step).is_empty() {
@@ -256,7 +257,8 @@ fn of_token(earlier: &[Job], job: &Job, position: Position) -> Option<Problem> {
         || earlier.iter().any(has_other_key)
     {
         problem(
-            "`with token` needs a single key, since the tokens of different keys have no order",
+            "`with token` needs a single key, because the fencing tokens of different keys cannot \
+             be compared",
             "use one key, or read the row and write it `if unchanged`",
         )
     } else {

@@ -17,7 +17,7 @@ use crate::history::{Act, History};
 use crate::line::{Line, LineKind, Thing, lock_phrase};
 use crate::names::{self, worker};
 
-const NO_ORDER: &str = "No serial order has this result.";
+const NO_ORDER: &str = "Running the jobs one after another, in any order, cannot give this result.";
 
 /// How hard the damage is to undo. The worst comes first, because a row can be corrected, but a call cannot be taken back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -168,7 +168,10 @@ impl<'a> History<'a> {
                 .operations()
                 .filter_map(Operation::locked_key);
             things.extend(keys.map(|key| self.lock(self.state(), last.member, key).0));
-            let conclusion = format!("That replaces what {writer} wrote under a newer grant.");
+            let conclusion = format!(
+                "That write replaces a value that {writer} wrote after a later acquisition of the \
+                 lock."
+            );
             (
                 "overwrites newer data",
                 format!("an earlier holder can overwrite {row}", row = row.quoted()),
@@ -181,7 +184,8 @@ impl<'a> History<'a> {
                 .find(|(source, own)| other.reads.get(*source) > Some(own))?;
             things.push(source.clone());
             let conclusion = format!(
-                "That replaces what {writer} wrote after a newer read of {source}.",
+                "That write replaces a value that {writer} wrote after a more recent read of \
+                 {source}.",
                 source = source.quoted()
             );
             (
@@ -253,7 +257,7 @@ impl<'a> History<'a> {
             let (own, theirs) = (worker(act.worker), worker(other.worker));
             if is_miss {
                 format!(
-                    "{own} has acted on {row} without {theirs}'s change",
+                    "{own} has acted on a value of {row} that does not include {theirs}'s change",
                     row = row.quoted()
                 )
             } else if act.member == other.member {
@@ -333,7 +337,7 @@ impl<'a> History<'a> {
         };
         let names = joined(things.iter().map(Thing::quoted).collect(), "and");
         let outcome = match &things[..] {
-            [_] => format!("{names} has a mix of these changes"),
+            [_] => format!("{names} contains a mix of these changes"),
             _ => joined(things.iter().filter_map(ending).collect(), "and"),
         };
         Some(Finding {
@@ -377,7 +381,8 @@ impl<'a> History<'a> {
             severity: call.map_or(Severity::Internal, |_| Severity::RepeatedCall),
             possibility: format!("`{}` can happen twice", repeat.step),
             conclusion: format!(
-                "That is the second time for one {}.",
+                "So `{}` happens twice for the same {}.",
+                repeat.step,
                 self.team.job(repeat.member).trigger.unit()
             ),
             things: [
@@ -408,7 +413,7 @@ impl<'a> History<'a> {
         let reason = match job.trigger {
             _ if has_succeeded => "The work counts as done",
             Trigger::Request => "The request is not repeated",
-            _ => "Nothing repeats the run",
+            _ => "The failed run is not repeated",
         };
         let mut line = Line::new(
             names::owner(self.team, member),
@@ -436,7 +441,7 @@ impl<'a> History<'a> {
                 "is half done"
             },
             severity: Severity::of_wrong(step),
-            possibility: format!("`{step}` can be left out permanently"),
+            possibility: format!("`{step}` may never happen"),
             conclusion: format!("{reason}, so `{step}` never happens."),
             things: touched.chain(read).chain([self.record(member)]).collect(),
             event: end,
@@ -468,7 +473,8 @@ impl<'a> History<'a> {
                 row = row.quoted()
             ),
             conclusion: format!(
-                "The entry stays v{copied}, although {row} is v{}.",
+                "The cache keeps the old version v{copied} of {row}, although the current version \
+                 is v{}.",
                 history.version(row),
                 row = row.quoted()
             ),
@@ -507,7 +513,7 @@ impl<'a> History<'a> {
             words: "deadlocks",
             severity: Severity::Internal,
             possibility: "the workers can deadlock".to_owned(),
-            conclusion: format!("{}: a deadlock.", phrases.join(", and ")),
+            conclusion: format!("{}. This is a deadlock.", phrases.join(", and ")),
             things,
             event: end,
             last_event: None,

@@ -163,8 +163,14 @@ impl<'a> History<'a> {
                 format!("{}{}", names::STARTS_JOB, member.job + 1),
             ),
         };
+        let phrase = match kind {
+            LineKind::Plain => {
+                format!("handles the same scheduled run as {}", names::worker(first))
+            }
+            _ => text.clone(),
+        };
         Line {
-            phrase: text.clone(),
+            phrase,
             ..Line::new(worker, kind, text)
         }
     }
@@ -219,7 +225,7 @@ impl<'a> History<'a> {
                 // Before the first step there is no response to lose, so the first request is lost.
                 let step = memory.last_step.clone().or(next.map(Step::to_string));
                 let step = step.unwrap_or_default();
-                line.phrase = format!("{} to `{step}`", line.text);
+                line.phrase = format!("gets no response to `{step}`");
                 line.text = format!("{} to {step}", line.text);
             }
             (Action::Delay(_), Some(step)) => {
@@ -233,7 +239,7 @@ impl<'a> History<'a> {
         if let Action::TimeOut(_) = action {
             (line.kind, line.phrase) = (
                 LineKind::Fault,
-                format!("{}, but gets no answer in time", line.phrase),
+                format!("{}, but does not get the response in time", line.phrase),
             );
         }
         // Show each lock whose state this event has changed.
@@ -420,9 +426,9 @@ impl<'a> History<'a> {
                     },
                 );
                 match operation {
-                    Operation::SkipIfDone => "passes `skip if done`",
-                    Operation::MarkDone => "marks the work as done",
-                    _ => "claims the work",
+                    Operation::SkipIfDone => "finds no deduplication record at `skip if done`",
+                    Operation::MarkDone => "stores the deduplication record with `mark done`",
+                    _ => "inserts the deduplication record with `claim`",
                 }
                 .to_owned()
             }
@@ -508,17 +514,17 @@ impl<'a> History<'a> {
             );
             line.put(key, "taken");
         } else if answer == Answer::Refused {
-            (line.kind, line.phrase) = (LineKind::Refused, format!("is refused at `{step}`"));
+            (line.kind, line.phrase) = (LineKind::Refused, format!("is rejected at `{step}`"));
             for row in rows(&mut step.operations.iter().flat_map(Operation::rows)) {
                 line.put(row.clone(), format!("v{}", self.version(&row)));
             }
         } else if answer == Answer::Finished {
-            line.phrase = format!("finds nothing pending at `{step}`");
+            line.phrase = format!("finds no pending row at `{step}`");
             for row in rows(&mut step.operations.iter().flat_map(Operation::pending_rows)) {
                 line.put(row, "finished");
             }
         } else {
-            line.phrase = format!("finds the work recorded at `{step}`");
+            line.phrase = format!("skips the work because `{step}` finds the deduplication record");
             line.put(self.record(member), "done");
         }
     }

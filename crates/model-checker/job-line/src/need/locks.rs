@@ -30,7 +30,7 @@ fn commit(proof: &Proof) -> Option<String> {
     }
     (!pairs.is_empty()).then(|| {
         let pairs = joined(pairs.into_iter().collect(), "and");
-        format!("Commit {pairs}, even if a framework opens the transaction.")
+        format!("Commit {pairs}, even if your framework opens and commits the transaction for you.")
     })
 }
 
@@ -78,7 +78,8 @@ fn fresh_read(proof: &Proof) -> Option<String> {
     });
     let reads = list(reads.map(|(.., operation)| operation), "and")?;
     Some(format!(
-        "{reads} must not reuse an earlier fetch, an ORM's cache or an old snapshot."
+        "{reads} must get current data, and must not reuse an earlier fetch, an ORM's cache or an \
+         old snapshot."
     ))
 }
 
@@ -106,7 +107,8 @@ fn own_connection(proof: &Proof) -> Option<String> {
         "and",
     )?;
     Some(format!(
-        "Take {locks} on the connection that reads and changes the rows, and do not let a pooler share that connection."
+        "Take {locks} on the connection that reads and changes the rows, and do not let a \
+         connection pooler share that connection."
     ))
 }
 

@@ -32,7 +32,8 @@ fn id(proof: &Proof, job: &Job) -> Option<String> {
     }
     if job.trigger == Trigger::Message {
         let sentence =
-            "Identify a message by the job's name plus the sender's id, not the broker's.";
+            "Identify a message by the job's name plus the message id that the sender has set. Do \
+             not use an id that the broker assigns.";
         return Some(sentence.to_owned());
     }
     if let Some(rows) = list(job.polled_rows(), "and") {
@@ -62,9 +63,11 @@ fn record(_: &Proof, job: &Job) -> Option<String> {
         .positions()
         .any(|position| job.at(position).is_change() || job.must_not_repeat(position));
     let sentence = if job.operations().any(|own| *own == Operation::Claim) {
-        "`claim` must insert the id under a unique key, and keep it as long as a repeat can come."
+        "`claim` must insert the id of the work into a deduplication table with a unique key. \
+         Keep that row for as long as the work can be repeated."
     } else {
-        "Keep the record of `mark done` as long as a repeat can come."
+        "Keep the record that `mark done` stores (a row in a deduplication table) for as long as \
+         the work can be repeated."
     };
     (is_relied_on && job.operations().any(Operation::sets_record)).then(|| sentence.to_owned())
 }
@@ -83,14 +86,15 @@ fn remembered_key(_: &Proof, job: &Job) -> Option<String> {
     let receivers = list(calls().filter_map(Operation::receiver), "and")?;
     let memory = if calls().any(|call| call.has_verb(&["publish"])) {
         format!(
-            "Brokers forget a key within minutes, so the consumers of {receivers} must ignore repeats too."
+            "Brokers forget an idempotency key within minutes, so the consumers of {receivers} \
+             must ignore duplicates too."
         )
     } else {
         format!("{receivers} must remember each idempotency key until the last retry has arrived.")
     };
     let follows_read = positions.iter().any(|own| !job.known_rows(*own).is_empty());
     let arguments = if follows_read {
-        " A retry must send the first attempt's arguments."
+        " A retry must send the same arguments as the first attempt."
     } else {
         ""
     };
@@ -114,7 +118,8 @@ fn retry(proof: &Proof, job: &Job) -> Option<String> {
             "Acknowledge a message only after the last step, and have it redelivered after a failure."
         }
         Trigger::ScheduleWithRetry if can_lose_work => {
-            "Something must repeat a failed run, with the same id, until it succeeds. Cron does not."
+            "Something must repeat a failed run, with the same id, until it succeeds. Cron does \
+             not do this."
         }
         Trigger::Schedule
             if proof.coverage.relies_on_next_run

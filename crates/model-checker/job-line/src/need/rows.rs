@@ -52,7 +52,8 @@ fn version(proof: &Proof) -> Option<String> {
 fn token(proof: &Proof) -> Option<String> {
     let rows = list(rows_with(proof, Operation::has_token), "and")?;
     Some(format!(
-        "Store the lock's token in {rows}, and reject a lower token. The tokens must increase with every grant."
+        "Store the lock's fencing token in {rows}, and reject a request with a lower token. The \
+         token must increase each time that a worker gets the lock."
     ))
 }
 
@@ -148,7 +149,8 @@ fn stays_pending(proof: &Proof) -> Option<String> {
     });
     let blind = list(blind.map(|(.., own)| own), "or")?;
     Some(format!(
-        "`read pending` must still find a pending row after {blind}."
+        "After {blind}, a row that still needs work must still match the query that `read \
+         pending` stands for."
     ))
 }
 

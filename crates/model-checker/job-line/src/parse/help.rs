@@ -36,13 +36,14 @@ pub(super) const FORMS: [Form; 18] = [
     form("commit", "commit"),
 ];
 
-const NO_WAIT: &str = "a lock that does not wait is `try lock`";
+const NO_WAIT: &str = "for a lock that does not wait, write `try lock`";
 
-const CONDITION: &str = "write `read ROWS`: what follows a read may depend on it, so a condition needs no step. \
-    For finished work, write `skip if done` or `read pending ROWS`";
+const CONDITION: &str = "write `read ROWS`. Every step after a read is assumed to depend on it, so a condition does \
+     not need its own step. To skip finished work, write `skip if done` or `read pending ROWS`";
 
-const DURATION: &str = "write `lock`, which can be lost at any time. Without `unlock`, it only expires. \
-    For real durations, name the lock: `fencepost check LOCK --set ttl=30s --job …`";
+const DURATION: &str = "write `lock`, which can be lost at any time. Without `unlock`, the lock ends only when it \
+     expires. To check real durations, name a lock from the catalogue: `fencepost check LOCK \
+     --set ttl=30s --job …`";
 
 /// Pairs of words that do not begin a step, separated by spaces, and the help for those words.
 const OTHER_WORDS: [(&str, &str); 19] = [
@@ -93,7 +94,8 @@ const OTHER_WORDS: [(&str, &str); 19] = [
     ("evict invalidate clear", "did you mean `delete cache`?"),
     (
         "wait sleep work compute renew extend ack",
-        "leave it out: any time can pass between two steps, a lock can be lost at any time, and a job succeeds at its end",
+        "leave this step out. The check already assumes that any time can pass between two steps, \
+         that a lock can be lost at any time, and that a job succeeds at its end",
     ),
 ];
 
@@ -121,10 +123,12 @@ pub(super) fn after(operation: &Operation, word: &str) -> &'static str {
         (_, ".") => "leave it out",
         (Operation::Lock { key, .. }, _) if let Some(help) = for_option_of_lock(key) => help,
         (Operation::Read { .. }, "for") => {
-            "`FOR UPDATE` is a read in the transaction of its change: `read a and write a`"
+            "for `FOR UPDATE`, put the read and the change in one transaction: `read a and write \
+             a`"
         }
         (Operation::Read { .. }, "where") => {
-            "leave the condition out. If it leaves out the rows that the job has finished, write `read pending ROWS`"
+            "leave the condition out. If the condition selects only the rows that the job has not \
+             finished, write `read pending ROWS`"
         }
         (Operation::Read { .. }, _) => {
             "the step is `read a, b`, and then `from replica` or `with token`"
@@ -142,10 +146,11 @@ pub(super) fn after(operation: &Operation, word: &str) -> &'static str {
         (Operation::Lock { .. }, "with" | "ttl" | "timeout") => DURATION,
         (Operation::Lock { .. }, "or" | "if") => NO_WAIT,
         (Operation::Lock { .. } | Operation::Unlock { .. }, _) => for_option_of_lock(word)
-            .unwrap_or("each key is one word and has its own step, as in `lock a; lock b`"),
+            .unwrap_or("the name of a lock is one word, and each lock needs its own step, as in `lock a; \
+                 lock b`"),
         (Operation::Claim | Operation::MarkDone, "for") => {
-            "a record never expires. A claim that another worker can take over is a lock: \
-             `try lock per message; skip if done; …; mark done`"
+            "a deduplication record never expires. If another worker can take over your claim, \
+             describe the claim as a lock: `try lock per message; skip if done; …; mark done`"
         }
         _ => "end the step with `;`",
     }

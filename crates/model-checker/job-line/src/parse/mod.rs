@@ -265,7 +265,7 @@ impl Parser {
             "try" if !self.take("lock") => {
                 return Err(self.error(
                     "only `lock` can follow `try`",
-                    "write `try lock`; any other step can fail anyway",
+                    "write `try lock`; other steps do not need `try`, because they can always fail",
                 ));
             }
             "try" | "lock" => Operation::Lock {
@@ -400,7 +400,7 @@ impl Parser {
             .iter()
             .map(|token| token.text.as_str());
         let help = help::for_other_words(&operation, rest.take_while(|word| *word != ";"));
-        Err(self.error("the step has other words", help))
+        Err(self.error("this step is followed by unexpected words", help))
     }
 
     /// Parses an optional clause of two words, and returns whether it is there. The first word without the second is an error.
@@ -458,14 +458,15 @@ impl Parser {
     fn rows(&mut self, form: &Form) -> Parsed<Vec<String>> {
         if ["from", "into"].contains(&self.peek().text.as_str()) && self.is_before_name() {
             return Err(self.error(
-                format!("`{}` takes its rows directly", form.verb),
+                format!("the names of the rows must come directly after `{}`", form.verb),
                 format!("write `{}`", form.usage),
             ));
         }
         let mut rows = Vec::new();
         while rows.is_empty() || self.take(",") {
             if self.peek().text == "cache" {
-                let help = "its steps are `fill cache` and `delete cache`; its readers need none";
+                let help = "the steps for the cache are `fill cache` and `delete cache`. Reading the \
+                     cache does not need a step";
                 return Err(self.error("the cache is not a row", help));
             }
             rows.push(self.name(form.usage)?);
