@@ -175,7 +175,8 @@ impl Plan {
         let tick = self.machine.settings.duration(1);
         if tick / 10 * 10 != tick {
             return Err(Error(
-                "a drift needs a tick below one nanosecond; round the timers".to_owned(),
+                "this drift would need a tick shorter than one nanosecond; use rounder durations \
+                 for the timers".to_owned(),
             ));
         }
         self.machine.settings.tick = Some(tick / 10);

@@ -385,7 +385,7 @@ fn obstacle<'a>(
             None => "the pauses and the delay",
         };
         let reason = format!(
-            "over {} messages from {} wait for {}; bound {unbounded}, or raise `max_in_flight`",
+            "over {} messages from {} wait for {}; limit {unbounded}, or increase `max_in_flight`",
             plan.max_in_flight, names[message.src], names[message.dst]
         );
         Some((reason, Some(path)))
@@ -397,9 +397,10 @@ fn obstacle<'a>(
         let why = findings
             .exact_limit
             .as_deref()
-            .unwrap_or("found no execution that replays");
+            .unwrap_or("did not find an execution that can be replayed");
         Some((
-            format!("merged states leave it open, and the exact search {why}"),
+            format!("the fast search, which merges similar states, cannot decide it, and the exact \
+                 search {why}"),
             None,
         ))
     } else {

@@ -36,7 +36,7 @@ pub(crate) fn describe(plan: &Plan, without_events: &[BuiltIn]) -> String {
     for alike in without_events.chunk_by(|one, other| one.event() == other.event()) {
         let names = Vec::from_iter(alike.iter().map(|property| property.name())).join(", ");
         let meaning = match alike {
-            [BuiltIn::BeliefOverlap] => " (two clients at work at once)",
+            [BuiltIn::BeliefOverlap] => " (two clients in the critical section at the same time)",
             _ => "",
         };
         let event = alike[0].event();
@@ -143,7 +143,7 @@ fn starts(plan: &Plan) -> Vec<String> {
         });
     }
     if !plan.machine.watchdogs.is_empty() {
-        lines.push("a time limit counts once all actors have started".to_owned());
+        lines.push("a time limit starts to count only when all actors have started".to_owned());
     }
     lines
 }
@@ -161,7 +161,7 @@ fn assumed(plan: &Plan, absent_faults: &[&str]) -> Vec<String> {
     }];
     lines.extend(starts(plan));
     if settings.tick.is_some() && !absent_faults.contains(&"pauses") {
-        lines.push("a pause keeps back all of a handler's messages, or none".to_owned());
+        lines.push("a pause delays either all of a handler's messages or none of them".to_owned());
     }
     let untested = if plan.tests_for_real_clock {
         ""
@@ -177,7 +177,8 @@ fn assumed(plan: &Plan, absent_faults: &[&str]) -> Vec<String> {
     }
     if !settings.lockstep.is_empty() {
         lines.push(format!(
-            "in lockstep, which hides split votes and different starts: {}",
+            "these servers always act together (`lockstep`), which hides split votes and \
+             different start times: {}",
             settings.list(&settings.lockstep)
         ));
     }
@@ -189,8 +190,8 @@ fn assumed(plan: &Plan, absent_faults: &[&str]) -> Vec<String> {
     }
     if plan.checks(BuiltIn::LostUpdate) {
         lines.push(
-            "each resource keeps one value; a write builds on its version, or else its \
-             client's last access"
+            "each resource keeps one value; a write is computed from the version that it names, \
+             or else from its client's last read or write"
                 .to_owned(),
         );
         if !absent_faults.contains(&"duplicates") {

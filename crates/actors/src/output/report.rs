@@ -73,7 +73,8 @@ impl Report {
             );
         }
         if self.has(Verdict::Vacuous) {
-            text += "Correct the events or the condition of a vacuous property, or `skip` it.\n";
+            text += "A vacuous property was never really tested. Correct its events or its condition, \
+                 or `skip` it.\n";
         }
         let result = field(
             &status.to_uppercase(),

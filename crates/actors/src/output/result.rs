@@ -53,7 +53,7 @@ pub(super) fn sentences(entries: &[Entry]) -> String {
     for entry in entries.iter().filter(|entry| passes && entry.is_tolerated) {
         let harm = entry.built_in.map_or("", phrase_if_violated);
         sentences.push(format!(
-            "Tolerated, since the data is checked: {harm} ({})",
+            "Tolerated (it does not fail the check), because the data is checked: {harm} ({})",
             entry.name
         ));
     }
@@ -100,9 +100,9 @@ fn own_properties(own: &[&Entry]) -> Option<String> {
 fn phrase_if_violated(property: BuiltIn) -> &'static str {
     match property {
         GrantOverlap => "leases can overlap",
-        DoubleGrant => "two clients can have a quorum",
-        BeliefOverlap => "two clients can be at work at once",
-        TokenOrder => "its tokens do not always rise",
+        DoubleGrant => "two clients can have a quorum at the same time",
+        BeliefOverlap => "two clients can be in the critical section at the same time",
+        TokenOrder => "its tokens do not always increase",
         StaleOverwrite => "a stale write can replace a newer one",
         LostUpdate => "an update can be lost",
     }
@@ -111,9 +111,9 @@ fn phrase_if_violated(property: BuiltIn) -> &'static str {
 fn sentence_if_proved(property: BuiltIn) -> &'static str {
     match property {
         GrantOverlap => "Leases never overlap",
-        DoubleGrant => "Two clients never have a quorum",
-        BeliefOverlap => "Two clients are never at work at once",
-        TokenOrder => "Tokens rise with the grants",
+        DoubleGrant => "Two clients never have a quorum at the same time",
+        BeliefOverlap => "Two clients are never in the critical section at the same time",
+        TokenOrder => "Each new holder gets a higher token",
         StaleOverwrite => "No stale write replaces a newer one",
         LostUpdate => "No update is lost",
     }

@@ -41,7 +41,7 @@ pub(super) fn reached(plan: &Plan, began: Instant, states: usize) -> Option<(Str
             Some((format!("using {max} MB"), "raise `max_memory`"))
         }
         _ if is_out_of_memory() => {
-            Some(("using the free memory".to_owned(), "provide more memory"))
+            Some(("using up the free memory".to_owned(), "provide more memory"))
         }
         _ => None,
     }
@@ -103,7 +103,8 @@ impl Growth {
             .zip(&settings.names)
             .filter(|(actor, _)| actor.found_after > worlds / 2);
         if self.worlds_beyond_boundary > worlds / 2 {
-            "most states follow a time limit beyond the boundary; shorten it, retry less often"
+            "most states are beyond the boundary, and are searched only to check a time limit; \
+             shorten that time limit, retry less often"
                 .to_owned()
         } else if settings.reordering
             && settings.unlimited_duplicates().is_some()
@@ -121,7 +122,7 @@ impl Growth {
                 format!("tighten the `boundary`, {smaller}")
             };
             format!(
-                "{name} still gains states ({} so far, the last is {newest:?}); {remedy}",
+                "{name} keeps reaching new states ({} so far, the last is {newest:?}); {remedy}",
                 actor.states.len()
             )
         } else if states > 4 * worlds {

@@ -52,7 +52,7 @@ impl Condition {
     ) -> Result<(), Failure> {
         if servers.is_empty() && catch_panic(|| (self.predicate)(actors)) != Ok(answer) {
             return asymmetric(&format!(
-                "\"{}\" changes when they are swapped; let it treat them alike",
+                "\"{}\" changes when the servers are swapped; make it treat all servers alike",
                 printable(&self.name)
             ));
         }

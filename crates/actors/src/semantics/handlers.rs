@@ -172,7 +172,7 @@ impl Handlers {
         for event in &reaction.effects.events {
             let is_lease = matches!(event.kind, Kind::Grant(_) | Kind::Renew(_) | Kind::Release);
             if servers.contains(&event.client) || (servers.contains(&event.actor) && !is_lease) {
-                return asymmetric("an event makes one a client or a resource; list only servers");
+                return asymmetric("an event uses one of them as a client or a resource; list only servers");
             }
         }
         let mut seen = vec![(actor, call.clone())];
@@ -230,14 +230,14 @@ fn renamed(mut reaction: Reaction, rename: impl Fn(usize) -> usize) -> Reaction 
 
 fn difference(expected: &Reaction, found: Option<Reaction>) -> &'static str {
     match found {
-        None => "panics; let it treat them alike",
+        None => "panics; make it treat all servers alike",
         Some(found) if found.state != expected.state => {
             "reaches another state; count the servers instead of storing their ids"
         }
         Some(found) if found.effects.events != expected.effects.events => {
             "has other events; map the servers alike"
         }
-        Some(_) => "has other messages, timers or saves; let it treat them alike",
+        Some(_) => "has other messages, timers or saves; make it treat all servers alike",
     }
 }
 
@@ -245,6 +245,6 @@ fn not_deterministic(name: &str) -> String {
     format!(
         "a handler of {name} gave two results for the same arguments; instead of reading the real \
          clock, set a timer and name it in `deadlines`; use `choose_random` for random numbers, \
-         and keep all that changes in the actor's state"
+         and keep everything that changes in the actor's state"
     )
 }

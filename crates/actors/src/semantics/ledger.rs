@@ -313,9 +313,10 @@ impl Ledger {
                 return self.judge(BuiltIn::TokenOrder, true);
             }
             let reason = if record.has_had_lease {
-                "a client takes a token without a quorum, or before it has heard of one"
+                "a client takes a token without a quorum, or before it has learned that it has a \
+                 quorum"
             } else {
-                "a client takes a token before it has heard of any grant"
+                "a client takes a token before it has learned of any grant"
             };
             return self.doubt(BuiltIn::TokenOrder, reason);
         };
@@ -370,9 +371,9 @@ impl Ledger {
             }
         } else {
             let reason = if self.clients[request.src].has_had_lease {
-                "a client writes without a quorum, or before it has heard of one"
+                "a client writes without a quorum, or before it has learned that it has a quorum"
             } else {
-                "a client writes before it has heard of any grant"
+                "a client writes before it has learned of any grant"
             };
             self.doubt(BuiltIn::StaleOverwrite, reason);
         }
@@ -429,7 +430,7 @@ impl Ledger {
         if new <= basis {
             self.doubt(
                 BuiltIn::LostUpdate,
-                "a write does not raise the version; count the writes",
+                "a write does not increment the version; count the writes",
             );
         }
         let (replaced, last) = old.map(|old| (old.number, old.request)).unzip();

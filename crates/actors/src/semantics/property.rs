@@ -45,9 +45,9 @@ impl BuiltIn {
     pub(crate) fn violation(self) -> &'static str {
         match self {
             Self::GrantOverlap => "two clients' leases overlap on one server",
-            Self::DoubleGrant => "two clients have a quorum at the same instant",
-            Self::TokenOrder => "a later grant's token is not higher than an earlier one's",
-            Self::BeliefOverlap => "two clients are at work at the same instant",
+            Self::DoubleGrant => "two clients have a quorum at the same time",
+            Self::TokenOrder => "a later grant's token is not higher than the token of an earlier grant",
+            Self::BeliefOverlap => "two clients are in the critical section at the same time",
             Self::StaleOverwrite => {
                 "a write is accepted under an older lease than an earlier write"
             }

@@ -111,7 +111,7 @@ impl Settings {
             self.require_actor("`interchangeable`", *actor)?;
         }
         if !self.lockstep.is_empty() && !self.interchangeable.is_empty() {
-            return invalid("`lockstep` excludes `interchangeable`; remove one of them");
+            return invalid("`lockstep` cannot be used with `interchangeable`; remove one of them");
         }
         for fault in &self.faults {
             match &fault.kind {
@@ -138,7 +138,7 @@ impl Settings {
     fn require_targets(&self, fault: &str, actors: &[usize]) -> Result<(), Failure> {
         if actors.is_empty() {
             return invalid(format!(
-                "{fault} names no actor; list those that it affects"
+                "{fault} does not name any actor; list the actors that it affects"
             ));
         }
         let servers = &self.interchangeable;

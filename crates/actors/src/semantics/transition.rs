@@ -336,7 +336,7 @@ impl Machine {
             Kind::Grant(length) | Kind::Renew(length) => {
                 let ticks_left = self.settings.limit("a lease", length)?;
                 if ticks_left.is_zero() {
-                    return invalid("a lease lasts no time; give its duration, or `Unlimited`");
+                    return invalid("a lease has a duration of zero; give its duration, or `Unlimited`");
                 }
                 let lease = Lease {
                     client,
@@ -360,8 +360,8 @@ impl Machine {
             Kind::Read(version) if commands.sends_to(client) => ledger.read(actor, version),
             Kind::Read(_) => {
                 return invalid(format!(
-                    "a read by {name} is in a step that sends it nothing; map the resource's answer, or check a \
-                     forwarded read with an invariant"
+                    "a read by {name} is in a step that sends it nothing; map the resource's \
+                     response, or check a forwarded read with an invariant"
                 ));
             }
             Kind::Write(_) | Kind::BlindWrite => {

@@ -476,7 +476,7 @@ fn a_version_shows_that_a_write_uses_the_older_of_two_reads() {
         assert_violates(with(WriteFrom(0, 1)), &["lost-update"]);
         assert_contains(
             with(WriteFrom(1, 1)).check().unwrap(),
-            "unknown: a write does not raise",
+            "unknown: a write does not increment",
         );
     }
 }

@@ -46,7 +46,7 @@ fn a_limit_gives_unknown() {
     assert_unknown(system([counter(50)]).max_memory(1), "raise `max_memory`");
     assert_unknown(
         system([idle(), counter(50)]).max_states(9),
-        "actor 1 still gains states (9 so",
+        "actor 1 keeps reaching new states (9 so",
     );
     let heartbeat = toy(|_, _, o| {
         o.send(Id::from(1), 0);
@@ -174,7 +174,7 @@ fn a_mistake_gets_an_error() {
         ),
         (
             plain().interchangeable([0]).lockstep([0]),
-            "`lockstep` excludes",
+            "`lockstep` cannot be used with",
         ),
         (
             plain().never_longer_than("wait", SECOND / 2, |_| true),
@@ -194,7 +194,7 @@ fn a_mistake_gets_an_error() {
             plain().pauses([0], 1, SECOND / 2),
             "a pause of 500ms does not fit",
         ),
-        (plain().pauses(0..0, 1, SECOND), "`pauses` names no actor"),
+        (plain().pauses(0..0, 1, SECOND), "`pauses` does not name any actor"),
         (plain().crashes([1], 1), "`crashes` names Id(1)"),
         (plain().crashes([0], 1).lockstep([0]), "both name actor 0"),
         (plain().quorum(0), "the quorum is 0"),

@@ -112,7 +112,7 @@ fn a_release_does_not_end_a_lease_that_was_requested_later() {
     in_order().check().unwrap().assert_proved("grant-overlap");
     let report = in_order().reordering().check().unwrap();
     report.assert_violated("grant-overlap");
-    assert_contains(report, "Let a release name its grant");
+    assert_contains(report, "Send the id of the grant with each release");
 }
 
 #[test]

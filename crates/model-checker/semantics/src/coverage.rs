@@ -88,10 +88,10 @@ impl Trigger {
             Property::GrantOverlap | Property::DoubleGrant => {
                 (Trigger::Grant, "no lock is ever granted")
             }
-            Property::TokenOrder => (Trigger::Token, "no token is ever shown"),
+            Property::TokenOrder => (Trigger::Token, "no client ever uses a fencing token"),
             Property::ForeignRelease => (Trigger::Release, "no lock is ever released"),
             Property::BeliefOverlap | Property::BeliefWithoutEnd => {
-                (Trigger::Hold, "no client ever acts as holder")
+                (Trigger::Hold, "no client ever believes that it holds the lock")
             }
             Property::StaleOverwrite
             | Property::LostUpdate

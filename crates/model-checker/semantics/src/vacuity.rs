@@ -39,7 +39,7 @@ pub fn requirement(program: &Program) -> Option<(Vec<(CodeId, Pc)>, &'static str
         {
             (
                 lines(&|_, _, line| matches!(line, Instruction::Hold { .. })),
-                "no client ever acts as holder",
+                "no client ever believes that it holds the lock",
             )
         }
         _ => return None,

@@ -40,14 +40,16 @@ impl Story<'_> {
         let (then, now) = (self.at(replaced.time), self.at(write.time));
         explanation.causes.push(match outdated_read {
             _ if property == BuiltIn::StaleOverwrite => {
-                format!("{resource} accepts {writer}'s write{now}, after a write under a newer grant")
+                format!("{resource} accepts {writer}'s write{now}, after a write from a later holder \
+                     of the lock")
             }
             Some(read) => format!(
                 "{resource} sends {writer} its value{}, and {rival}'s write replaces that value{then}. \
                  {resource} still accepts {writer}'s write{now}",
                 self.at(read.time)
             ),
-            None => format!("{resource} accepts {writer}'s write{now}, which does not build on {rival}'s write{then}"),
+            None => format!("{resource} accepts {writer}'s write{now}, which is not based on {rival}'s \
+                 write{then}"),
         });
         Some(explanation)
     }
@@ -69,7 +71,7 @@ impl Story<'_> {
                 self.step(answer)
             )],
             repair: Some(format!(
-                "If {} does use this answer, map its writes to `versioned_write`",
+                "If {} does use this response, map its writes to `versioned_write`",
                 self.names[write.event.client]
             )),
         })
@@ -88,19 +90,21 @@ impl Story<'_> {
 
     fn stale_write(&self, replaced: &Occurrence, write: &Occurrence) -> Explanation {
         let resource = &self.names[write.event.actor];
-        let fence = "refuse reads and writes with a token below the highest that it has seen";
+        let fence = "reject reads and writes with a token below the highest token that it has seen";
         let has_tokens = self.tokens().next().is_some();
         let repair = if has_tokens && !self.has_lower_token(write, replaced) {
             None
         } else if self.restarts_after(write.event.actor, replaced.index) {
             Some(format!(
-                "Let {resource} refuse an earlier holder after a restart too: save the highest token with the value"
+                "Make {resource} reject an earlier holder after a restart too: save the highest \
+                 token with the value"
             ))
         } else if has_tokens {
-            Some(format!("Let {resource} {fence}"))
+            Some(format!("Make {resource} {fence}"))
         } else {
             Some(format!(
-                "Send a token that rises with the grants, and let {resource} {fence}"
+                "Send a fencing token that increases with each new holder, and make {resource} \
+                 {fence}"
             ))
         };
         let tenure = self.tenure(write.event.client, replaced.index);
@@ -123,7 +127,7 @@ impl Story<'_> {
         if read.index < own.start {
             return Some(Explanation {
                 causes: vec![format!("{writer} gets the lock only after its read")],
-                repair: Some(format!("Let {writer} read after it has taken the lock")),
+                repair: Some(format!("Make {writer} read after it has taken the lock")),
             });
         }
         let earlier = self
@@ -134,12 +138,13 @@ impl Story<'_> {
         } else if self.tokens().next().is_some() {
             self.has_lower_token(replaced, write).then(|| {
                 format!(
-                    "Let {resource} refuse a write whose token is below that of an earlier read"
+                    "Make {resource} reject a write whose token is below the token of an earlier \
+                     read"
                 )
             })
         } else {
             Some(format!(
-                "Let {resource} refuse a write if a later holder has read or written"
+                "Make {resource} reject a write if a later holder has read or written"
             ))
         };
         Some(Explanation {

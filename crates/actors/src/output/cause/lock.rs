@@ -54,7 +54,7 @@ impl Story<'_> {
         let is_renewal = matches!(new.event.kind, Kind::Renew(_));
         let mut causes = Vec::new();
         let repair = if self.restarts_after(server, old.index) {
-            Some("After a restart, grant nothing until the earlier leases have ended")
+            Some("After a restart, do not grant the lock until the earlier leases have ended")
         } else if let Some(record) = release {
             let owner = if record.predates_lease {
                 "an earlier"
@@ -68,13 +68,14 @@ impl Story<'_> {
             // A release may name its grant already, with a number that starts again after a restart.
             let has_restart = (0..self.names.len()).any(|actor| self.restarts_after(actor, 0));
             (!has_restart).then_some(
-                "Let a release name its grant, and ignore it unless that grant holds the lock",
+                "Send the id of the grant with each release, and ignore the release unless that \
+                 grant still holds the lock",
             )
         } else if changes.clone().next().is_none() {
             Some(if is_renewal {
-                "Refuse a renewal while another client's lease runs"
+                "Reject a renewal while another client's lease is valid"
             } else {
-                "Refuse other clients while a lease runs"
+                "Reject other clients while a lease is valid"
             })
         } else {
             let timeout = changes.rfind(|record| matches!(record.made.input, Input::Timeout(_)));
@@ -87,7 +88,7 @@ impl Story<'_> {
             format!("grants {client} a lease")
         };
         causes.push(format!(
-            "{name} {action}{}, while {holder}'s still runs",
+            "{name} {action}{}, while {holder}'s lease is still valid",
             self.at(new.time)
         ));
         Explanation {
@@ -163,7 +164,7 @@ impl Story<'_> {
         let outcome = if old_token == new_token {
             "two grants have the same token"
         } else {
-            "the tokens do not rise with the grants"
+            "the tokens do not increase with each grant"
         };
         let cause = format!(
             "{first} takes token {old_token}{}, and {second} token {new_token}{}, so {outcome}",
@@ -186,15 +187,17 @@ impl Story<'_> {
             None
         } else if let Some(restart) = restart {
             (!restart.has_storage).then_some(
-                "Let the tokens keep rising after a restart: save each before it is sent",
+                "Make the tokens keep increasing after a restart: save each token before it is \
+                 sent",
             )
         } else if grants
             .iter()
             .any(|grant| grant.event.actor != grants[0].event.actor)
         {
-            Some("Take all tokens from one counter, or store each on a majority before it is used")
+            Some("Take all tokens from one counter, or store each token on a majority of the \
+                 servers before it is used")
         } else {
-            (old_token == new_token).then_some("Give each new holder a higher token than the last")
+            (old_token == new_token).then_some("Give each new holder a higher token than the previous holder")
         };
         Some(Explanation {
             causes: vec![cause],

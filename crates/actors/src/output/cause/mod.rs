@@ -199,7 +199,7 @@ impl Story<'_> {
         let last = self.timeline.history.last();
         let cause = match last.filter(|last| last.made.input != Input::Start) {
             Some(last) => format!("{}, which makes `{name}` false", self.step(last)),
-            None => format!("`{name}` is false at a start"),
+            None => format!("`{name}` is false in an initial state"),
         };
         Explanation {
             causes: vec![cause],

@@ -134,9 +134,9 @@ fn a_lost_update_gets_the_repair_that_its_design_lacks() {
     fenced(Flaw::None).check().unwrap().assert_passed();
     let repairs = [
         (Flaw::ReadsFirst, "read after it has taken the lock"),
-        (Flaw::NoFence, "refuse reads and writes with a token below"),
-        (Flaw::UnfencedReads, "below that of an earlier read"),
-        (Flaw::EqualTokens, "higher token than the last"),
+        (Flaw::NoFence, "reject reads and writes with a token below"),
+        (Flaw::UnfencedReads, "below the token of an earlier read"),
+        (Flaw::EqualTokens, "higher token than the previous holder"),
     ];
     for (flaw, _) in repairs {
         let system = fenced(flaw).skip(["token-order", "stale-overwrite"]);
@@ -156,7 +156,7 @@ fn a_lost_update_gets_the_repair_that_its_design_lacks() {
     );
     let report = failure(fenced(Flaw::EqualTokens), "stale-overwrite");
     assert_contains(&report, "the same token");
-    assert!(!report.contains("refuse"), "{report}");
+    assert!(!report.contains("reject"), "{report}");
 }
 
 /// The lock expires and both clients retry, but A can always win.
@@ -293,6 +293,6 @@ fn the_cause_names_an_answer_that_did_not_count_as_a_read() {
     };
     let report = failure(system(false), "lost-update");
     assert_contains(&report, "changes nothing, so it does not count as a read");
-    assert!(!report.contains("refuse"), "{report}");
+    assert!(!report.contains("reject"), "{report}");
     system(true).check().unwrap().assert_passed();
 }

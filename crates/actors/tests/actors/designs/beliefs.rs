@@ -154,7 +154,7 @@ fn a_program_without_work_events_is_told_so() {
     assert_eq!(report.verdict(BELIEF), None);
     assert_contains(
         report,
-        "belief-overlap (two clients at work at once): no step had",
+        "belief-overlap (two clients in the critical section at the same time): no step had",
     );
 }
 

@@ -126,7 +126,7 @@ fn leases_that_never_form_a_quorum_leave_a_later_write_unknown() {
 fn a_write_under_an_old_grant_is_stale_despite_further_leases() {
     for requests in [&[][..], &[(4000, 0)], &[(4000, 0), (7700, 1)]] {
         let report = failure(late_write(requests, 1), "stale-overwrite");
-        assert_contains(report, "refuse reads and writes with a token below");
+        assert_contains(report, "reject reads and writes with a token below");
     }
 }
 
@@ -209,7 +209,7 @@ fn saving_tokens_is_advised_only_to_a_server_that_saves_nothing() {
     let crashing = |flaw| tokens(flaw).crashes([0], 1);
     crashing(Flaw::None).check().unwrap().assert_passed();
     let report = failure(crashing(Flaw::UnsavedTokens), "token-order");
-    assert_contains(report, "save each before it is sent");
+    assert_contains(report, "save each token before it is sent");
     for flaw in [Flaw::ReusedToken, Flaw::TokenIsClientId] {
         assert_no_fix(&failure(crashing(flaw), "token-order"));
         assert_no_fix(&failure(tokens(flaw), "token-order"));
@@ -223,7 +223,7 @@ fn a_release_whose_number_repeats_after_a_crash_gets_no_advice_to_name_its_grant
         leases.delay(Unlimited).reordering()
     };
     let report = failure(system(Flaw::UnnumberedRequests), "grant-overlap");
-    assert_contains(report, "Let a release name its grant");
+    assert_contains(report, "Send the id of the grant with each release");
     let report = failure(system(Flaw::None).crashes([1], 1), "grant-overlap");
     assert_contains(&report, "A crashes");
     assert_no_fix(&report);
@@ -235,7 +235,7 @@ fn an_overlapping_renewal_is_not_called_a_grant() {
     let report = failure(system, "grant-overlap");
     let (_, cause) = report.split_once(" Cause ").unwrap();
     assert_contains(cause, "Lock renews");
-    assert_contains(cause, "Fix Refuse a renewal");
+    assert_contains(cause, "Fix Reject a renewal");
 }
 
 /// A must finish its second of work before B starts at 1.1 s.

@@ -328,7 +328,7 @@ fn vacuous_proofs_give_their_reason() {
     let text = LEASE.replace("refuse unless", "refuse if");
     assert_result(
         &with_property(&text, "always = 'not A holds'"),
-        "no client ever acts as holder",
+        "no client ever believes that it holds the lock",
     );
 }
 

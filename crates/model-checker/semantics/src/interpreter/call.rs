@@ -43,7 +43,7 @@ impl Run<'_> {
                 Some(server) => vec![server],
                 None => match self.eval(frame, server)? {
                     Value::Number(number) => vec![u8::try_from(number).unwrap_or(0)],
-                    _ => return Err(self.error("a call of a server that is `none`")),
+                    _ => return Err(self.error("the server that is called is `none`")),
                 },
             },
             CallTarget::Those(local, condition) => {

@@ -45,7 +45,7 @@ impl Run<'_> {
     /// Increments a counter. Detects an exceeded bound, and a counter that is not the highest of its class and key.
     pub(super) fn raise(&mut self, frame: &mut Frame, place: &Place) -> Fallible<()> {
         let Type::Counter(class) = place.ty else {
-            return Err(self.error("`raise` of something that is not a counter"));
+            return Err(self.error("`raise` is used on a value that is not a counter"));
         };
         let program = self.program();
         let before = match self.load(frame, place)? {

@@ -122,28 +122,37 @@ impl Cutoff {
     pub fn reason(self) -> &'static str {
         match self {
             Cutoff::CounterBound => {
-                "the bound on a counter cuts infinite executions off; bound the clients' attempts"
+                "a counter reaches its bound, so infinite executions are not searched; limit the \
+                 number of the clients' attempts"
             }
             Cutoff::InFlightBound => {
-                "`under-way` cuts executions off; raise it, or send fewer messages"
+                "executions with more messages in flight than `under-way` allows are not \
+                 searched; increase `under-way`, or send fewer messages"
             }
             Cutoff::FullLink => {
-                "messages pile up between a thread and a server; send fewer, or set `under-way` beside the `delay` to the most that the search should cover"
+                "messages pile up between a thread and a server; send fewer messages, or set \
+                 `under-way` beside the `delay` to the largest number of messages in flight that \
+                 the search should cover"
             }
             Cutoff::InstantRange => {
-                "an instant leaves the range that is tracked exactly; compute it from `now`, with smaller offsets"
+                "a point in time is outside the range that Fencepost tracks exactly; compute it \
+                 from `now`, with smaller offsets"
             }
             Cutoff::NoticeQueue => {
-                "more than 4 notifications of one name wait at a client; send fewer, or handle them sooner"
+                "more than 4 notifications with the same name wait at a client; send fewer, or \
+                 handle them sooner"
             }
             Cutoff::Snapshots => {
-                "outdated snapshots cannot be told apart in records and collections; compare `version of` instead"
+                "outdated snapshots cannot be distinguished in records and collections; compare \
+                 `version of` instead"
             }
             Cutoff::PauseRules => {
                 "two pause, crash or restart rules cover the same client, and are only tried in the order written; give each client one rule"
             }
             Cutoff::Jobs => {
-                "an effect has more jobs than can be tracked (1,024 numbers, 8 live ids or counters), or jobs of a type that cannot; use fewer, all of one type: numbers, words, clients, servers, ids or values of one counter"
+                "an effect has more jobs than can be tracked (1,024 numbers, 8 live ids or \
+                 counters), or jobs of a type that cannot be tracked; use fewer jobs, all of the \
+                 same type: numbers, words, clients, servers, ids or values of one counter"
             }
             Cutoff::Progress => {
                 "there are more locks and clients than the liveness check supports; use fewer"
@@ -167,22 +176,27 @@ impl Cutoff {
                 "the model does not say where a client asks for the lock; add `want` there"
             }
             Cutoff::MissingUnder => {
-                "a thread writes under no grant although its node has had one; add `under` where it decides to write"
+                "a thread's write does not belong to any grant of the lock, although its node has \
+                 had a grant; add `under` where it decides to write"
             }
             Cutoff::ForgottenGrant => {
-                "a client writes or shows a token without a new grant since its `want`; `fencepost check` decides such models"
+                "a client writes or uses a token without a new grant since its `want`; `fencepost \
+                 check` decides such models"
             }
             Cutoff::Deadline => {
-                "a bound may cut executions off before the deadline; raise `under-way`, or bound the clients' attempts"
+                "a bound may stop the search of an execution before the deadline; increase \
+                 `under-way`, or limit the number of the clients' attempts"
             }
             Cutoff::Nesting => {
-                "a thread keeps nesting holds in a loop; if it only takes the lock again, add `under` after its `want`"
+                "a thread runs `hold` again and again in a loop, without a `drop` for each; if it \
+                 only takes the lock again, add `under` after its `want`"
             }
             Cutoff::InstantSection => {
                 "a critical section takes no time, so no overlap can be seen; put a label before its `drop`"
             }
             Cutoff::UnclearHolder => {
-                "several threads of a client ask for the lock, and nothing says which one gets it; give each its own `hold`"
+                "several threads of a client ask for the lock, and the model does not say which \
+                 thread gets it; give each thread its own `hold`"
             }
             Cutoff::UnderWithoutGrant => {
                 "a thread writes although its `under` finds no grant on its node; make the writer a thread of the holder, or put it on the holder's node"
@@ -197,10 +211,11 @@ impl Cutoff {
                 "an `indefinitely` does not say which lock its client may keep; name the lock after that word"
             }
             Cutoff::HandlerTimeout => {
-                "a handler cannot wait for the timeout of a lost call; let a thread make the call, or remove `within` if it fails at once"
+                "a handler cannot wait for the timeout of a lost call; let a thread make the \
+                 call, or remove `within` if the call fails immediately"
             }
             Cutoff::LiveIds => {
-                "too many ids or counter values are in use at once; use `--engine plain`"
+                "too many ids or counter values are in use at the same time; use `--engine plain`"
             }
         }
     }

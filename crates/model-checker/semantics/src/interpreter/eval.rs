@@ -163,10 +163,10 @@ impl<'a> Run<'a> {
     pub(super) fn ticks(&mut self, frame: &mut Frame, expr: &Expr) -> Fallible<u16> {
         match self.eval(frame, expr)? {
             Value::Number(ticks) => u16::try_from(ticks).map_err(|_| {
-                self.error(format!("a time of {ticks} ticks; it has to be 0 to 65535"))
+                self.error(format!("the time is {ticks} ticks, but it must be between 0 and 65535"))
             }),
             Value::Timer(left) => Ok(left),
-            _ => Err(self.error("a time that is not a number of ticks")),
+            _ => Err(self.error("the time is not a number of ticks")),
         }
     }
 
@@ -179,9 +179,9 @@ impl<'a> Run<'a> {
             (Value::Timer(one), Value::Timer(other)) => Ok(one < other),
             (Value::None, _) | (_, Value::None) => Err(ModelError {
                 way_out: Some(NONE_HELP),
-                ..self.error("`none` is ordered: it is neither more nor less than anything")
+                ..self.error("`none` cannot be compared by size: it is neither more nor less than any value")
             }),
-            _ => Err(self.error("things are ordered that have no order")),
+            _ => Err(self.error("these values cannot be compared by size")),
         }
     }
 
@@ -189,7 +189,7 @@ impl<'a> Run<'a> {
     fn sum(&self, one: &Value, other: &Value, sign: i32) -> Fallible<Value> {
         let with_none = || ModelError {
             way_out: Some(NONE_HELP),
-            ..self.error("a sum with `none`")
+            ..self.error("`none` is used in an addition or a subtraction")
         };
         match (one, other) {
             (Value::Number(one), Value::Number(other)) => Ok(Value::Number(one + sign * other)),
@@ -386,7 +386,7 @@ impl<'a> Run<'a> {
             (Type::Timer(max), Value::Timer(left))
                 if *left > self.longest(*max) && self.program().timing.is_none() =>
             {
-                Err(self.error(format!("a timer of {left} ticks, where {max} is the most")))
+                Err(self.error(format!("a timer is set to {left} ticks, but its maximum is {max}")))
             }
             _ => Ok(value),
         }

@@ -135,7 +135,7 @@ impl Run<'_> {
             return self.send_requests(executor.0, call, args, servers, false);
         }
         if self.scratch.send_depth >= MAX_SEND_DEPTH {
-            return Err(self.error("servers send to one another without end"));
+            return Err(self.error("the servers keep sending messages to one another forever"));
         }
         self.scratch.send_depth += 1;
         self.at_servers(executor, call, args, servers, true)?;
@@ -264,7 +264,7 @@ impl Run<'_> {
         };
         let max = self.ticks(frame, max)?;
         if max < min {
-            return Err(self.error("a wait whose most is less than its least"));
+            return Err(self.error("the longest time of a wait is less than its shortest time"));
         }
         if self.program().timing.is_some() {
             return Ok(super::timed::interval(min, max));

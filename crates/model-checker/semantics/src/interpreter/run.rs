@@ -258,7 +258,7 @@ impl<'a> Run<'a> {
         self.output.executed.lines.push((code, pc));
         if self.output.executed.lines.len() > MAX_INSTRUCTIONS {
             return Err(self.error(format!(
-                "a step that does not end: more than {MAX_INSTRUCTIONS} lines"
+                "a step does not end: it has run more than {MAX_INSTRUCTIONS} lines"
             )));
         }
         Ok(())

@@ -240,7 +240,7 @@ impl Run<'_> {
     /// The lock and server of a field.
     pub(super) fn lock(&mut self, frame: &mut Frame, place: &Place) -> Fallible<(LockId, u8)> {
         let Type::Grant(first) = place.ty else {
-            return Err(self.error("a promise of something that is not a lock"));
+            return Err(self.error("a lease is granted on a value that is not a lock"));
         };
         // In a table of lock fields, each entry is a lock of its own. `at` becomes the entry's position in the flattened table.
         let mut at = 0;
@@ -284,8 +284,8 @@ impl Run<'_> {
             let name = self.declared(frame, place.base).map(|it| &it.name);
             let name = name.map_or("this".to_string(), |name| format!("`{name}`"));
             return Err(ModelError {
-                way_out: Some("if there can be more, raise the `at most` of its declaration"),
-                ..self.error(format!("{name} holds {max} at most, and this is one more"))
+                way_out: Some("if there can be more members, increase the `at most` of its declaration"),
+                ..self.error(format!("{name} is full: it holds {max} at most"))
             });
         }
         self.store(frame, place, Value::List(members))
@@ -347,7 +347,7 @@ impl Run<'_> {
                     };
                     (data, Provenance::Kept(current), has_mark)
                 }
-                _ => return Err(self.error("`serve` of a snapshot that is `none`")),
+                _ => return Err(self.error("`serve` is used on a snapshot that is `none`")),
             },
         };
         if let Some(thread) = thread_of(frame.executor) {
@@ -421,7 +421,7 @@ impl Run<'_> {
         let code = program.thread_code(id);
         let thread = &mut self.state.threads[id];
         if thread.running {
-            return Err(self.error("a thread is started that runs"));
+            return Err(self.error("a thread is started although it is already running"));
         }
         thread.running = true;
         thread.locals = super::state::initials(program, &code.locals);

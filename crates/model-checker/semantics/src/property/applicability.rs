@@ -109,7 +109,7 @@ impl Applicability<'_> {
             let is_shown = self.locks().any(|lock| {
                 self.uses.is_granted(lock) && tokens(&self.uses, lock).next().is_some()
             });
-            because(!is_shown, "no `hold` shows a token (`hold with …`)")
+            because(!is_shown, "no `hold` has a fencing token (`hold with …`)")
         })
     }
 
@@ -164,7 +164,7 @@ impl Applicability<'_> {
         self.no_grant().or_else(|| {
             because(
                 !is_guarded,
-                "no lock that is ever granted guards what is written",
+                "the data that is written is not guarded by any lock that is ever granted",
             )
         })
     }
@@ -193,7 +193,7 @@ impl Applicability<'_> {
     fn no_refused_write(&self) -> Option<String> {
         because(
             !self.uses.can_refuse_writes(),
-            "no operation that can write ever refuses",
+            "no operation that can write ever rejects a request",
         )
     }
 

@@ -207,12 +207,12 @@ fn sentences(property: Property, program: &Program) -> (&'static str, &'static s
             "two leases of one lock on one server overlap",
         ),
         Property::DoubleGrant if program.locks.len() > 1 => (
-            "no two clients ever have a quorum of valid leases on one lock at once",
-            "two clients have a quorum of valid leases on one lock at once",
+            "no two clients ever have a quorum of valid leases on one lock at the same time",
+            "two clients have a quorum of valid leases on one lock at the same time",
         ),
         Property::BeliefOverlap if program.locks.len() > 1 => (
-            "no two clients ever believe that they are holders of one lock at once",
-            "two clients believe that they are holders of one lock at once",
+            "no two clients ever believe that they hold the same lock at the same time",
+            "two clients believe that they hold the same lock at the same time",
         ),
         _ => (property.promise(), property.violation()),
     }

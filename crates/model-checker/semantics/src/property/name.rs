@@ -128,12 +128,12 @@ impl Property {
     pub fn violation(self) -> &'static str {
         match self {
             Property::GrantOverlap => "two leases of one server overlap",
-            Property::DoubleGrant => "two clients have a quorum of valid leases at once",
+            Property::DoubleGrant => "two clients have a quorum of valid leases at the same time",
             Property::TokenOrder => "a later acquisition gets a token that is not higher",
             Property::ForeignRelease => {
                 "a valid lease is ended by another client's or thread's call, or by a late call"
             }
-            Property::BeliefOverlap => "two clients believe that they hold the lock at once",
+            Property::BeliefOverlap => "two clients believe that they hold the lock at the same time",
             Property::StaleOverwrite => {
                 "a write is accepted under an older lease than an earlier write"
             }
@@ -153,10 +153,12 @@ impl Property {
             }
             Property::BeliefWithoutEnd => "a running client uses the lock forever without a quorum",
             Property::StuckLock => {
-                "a client asks forever, nobody gets the lock again, and no healthy holder has it"
+                "a client asks forever and nobody gets the lock again, although no running holder \
+                 is keeping it on purpose"
             }
             Property::WorkDone => {
-                "a writer asks forever, not just behind a healthy holder or a reader, and no write is accepted again"
+                "a writer asks forever and no write is accepted again, although it is not just \
+                 waiting for readers or for a running holder that keeps the lock on purpose"
             }
         }
     }
@@ -166,13 +168,13 @@ impl Property {
     pub fn promise(self) -> &'static str {
         match self {
             Property::GrantOverlap => "no two leases of one server ever overlap",
-            Property::DoubleGrant => "no two clients ever have a quorum of valid leases at once",
+            Property::DoubleGrant => "no two clients ever have a quorum of valid leases at the same time",
             Property::TokenOrder => "every later acquisition gets a higher token",
             Property::ForeignRelease => {
                 "no valid lease is ever ended by another client's or thread's call, or by a late call"
             }
             Property::BeliefOverlap => {
-                "no two clients ever believe that they hold the lock at once"
+                "no two clients ever believe that they hold the lock at the same time"
             }
             Property::StaleOverwrite => {
                 "no write is ever accepted under an older lease than an earlier write"
@@ -197,10 +199,12 @@ impl Property {
                 "no running client uses the lock forever without a quorum"
             }
             Property::StuckLock => {
-                "no client asks forever while nobody gets the lock and no healthy holder keeps it"
+                "whenever a client keeps asking, some client gets the lock again, or a running \
+                 holder is keeping it on purpose"
             }
             Property::WorkDone => {
-                "whenever a writer keeps asking, a write is accepted again, or the lock stays with a healthy holder or with readers"
+                "whenever a writer keeps asking, a write is accepted again, or the lock stays \
+                 with readers or with a running holder that keeps it on purpose"
             }
         }
     }

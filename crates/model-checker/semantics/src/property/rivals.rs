@@ -145,7 +145,7 @@ impl Rivals {
                     lock,
                     messages: messages.flat_map(Link::messages).into_set(),
                     claims: claims.collect(),
-                    acts: allocate(format!("{name} acts as holder{of}"), 1, owner),
+                    acts: allocate(format!("{name} believes it is the holder{of}"), 1, owner),
                     shares: allocate(format!("{name} shares the hold{of}"), 1, owner),
                 });
                 if has_claims && program.shares_connection(thread) {

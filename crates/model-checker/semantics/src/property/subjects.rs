@@ -34,13 +34,13 @@ const PROPERTIES: [(Property, &str); 6] = [
     ),
     (
         Property::BeliefWithoutEnd,
-        "no client ever has a quorum when it says `hold`",
+        "no client ever has a quorum when it runs `hold`",
     ),
     (
         Property::StaleOverwrite,
-        "no write is ever accepted under a grant",
+        "no write that is made under the lock is ever accepted",
     ),
-    (Property::FalseRejection, "no write is ever under a grant"),
+    (Property::FalseRejection, "no write is ever made under the lock"),
 ];
 
 /// For each property and lock, the clients that have taken part in its subject. All search threads share it.

@@ -138,7 +138,9 @@ impl Run<'_> {
         let Some((least, most)) = self.skews(timing).between(earlier.setting, later.setting) else {
             return Err(ModelError {
                 way_out: Some(
-                    "with drift they get any distance apart; compare readings of one clock, use a timer, or give these clocks an `offset` and no drift",
+                    "a drifting clock can get arbitrarily far from another clock; compare \
+                     readings of one clock, use a timer, or give these clocks an `offset` and no \
+                     drift",
                 ),
                 ..self.error("comparing the readings of two clocks, of which one drifts, is not supported in a timed model")
             });

@@ -70,7 +70,7 @@ fn token_order_needs_a_hold_with_a_token() {
         while_: None,
         with: None,
     };
-    let reason = "no `hold` shows a token (`hold with …`)";
+    let reason = "no `hold` has a fencing token (`hold with …`)";
     assert_eq!(not_asked(&small), [("token-order", reason.to_owned())]);
 }
 

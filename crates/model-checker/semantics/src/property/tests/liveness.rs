@@ -250,7 +250,7 @@ fn only_a_healthy_holder_excuses_waiting() {
         }
         assert!(
             is_violated(&[Dropped(A, LockId(0))], AT_MARK),
-            "it does not act as holder"
+            "it does not believe that it holds the lock"
         );
         assert!(
             is_violated(&[released(A, LockId(0))], AT_MARK),
