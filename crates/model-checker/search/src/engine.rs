@@ -189,7 +189,7 @@ impl Restart {
             Restart::AsymmetricCycle => "again, because a cycle may depend on client symmetry",
             Restart::TooManyIds => "again in the interpreter, because too many ids were live",
             Restart::InexactRanks(_) => "again, because the ranks of counters were inexact",
-            Restart::MergedNotices => "again, because a proof may depend on merged notices",
+            Restart::MergedNotices => "again, because a proof may depend on merged notifications",
             Restart::ForgottenGrant => "again, because a grant was used after `want`",
         }
     }

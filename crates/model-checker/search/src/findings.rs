@@ -150,31 +150,43 @@ impl Undecided {
             Undecided::Limit(_) => return None,
             Undecided::Cutoff(cutoff) => cutoff.reason(),
             Undecided::Unconfirmed => {
-                "the zone search found a cycle that may violate this, but no delays with which it repeats; try fixed delays instead of ranges, or fewer clients"
+                "the search with real durations found a loop that may violate this property, but \
+                 did not find delays with which the loop repeats; try fixed delays instead of \
+                 ranges, or fewer clients"
             }
             Undecided::NoTimes => {
-                "the zone search found a possible violation, but could not fill its waits with rounds of polling; try a longer `time.step`, or `retry … every`"
+                "the search with real durations found a possible violation, but could not fit the \
+                 rounds of polling into its waiting times; try a longer `time.step`, or `retry … \
+                 every`"
             }
             Undecided::UnlistedRates => {
-                "the zone search found a possible violation, but no execution with the listed clock rates and whole jumps that confirms it; try without clock drift and jumps, or with durations further from the threshold"
+                "the search with real durations found a possible violation, but could not confirm \
+                 it with the listed clock rates and full-size clock jumps; try without clock \
+                 drift and jumps, or with durations further from the threshold"
             }
             Undecided::Confirming => {
-                "all zones were searched, but the limit came while a possible violation was examined; raise the limit, or try a longer `time.step`"
+                "all states were searched, but a limit stopped the search while it examined a \
+                 possible violation; raise the limit, or try a longer `time.step`"
             }
             Undecided::ClockRanges => {
-                "no violation occurs at the extremes of the clocks' offsets and jumps, but one between them cannot be excluded; list the offsets to check, as in `offset = [0, \"1s\", \"2s\"]`, or try smaller jumps"
+                "no violation occurs with the smallest and largest clock offsets and jumps, but a \
+                 violation with a value in between cannot be ruled out; list the offsets to \
+                 check, as in `offset = [0, \"1s\", \"2s\"]`, or try smaller jumps"
             }
             Undecided::PartialJumps => {
-                "no violation occurs with whole clock jumps, but the proof for smaller ones fails, perhaps only because it lets each timer and comparison see a different part of a jump; try fewer or smaller jumps, or durations further from the threshold"
+                "no violation occurs with full-size clock jumps, but the proof for smaller jumps \
+                 fails, perhaps only because that proof lets each timer and comparison see a \
+                 different part of a jump; try fewer or smaller jumps, or durations further from \
+                 the threshold"
             }
             Undecided::NotRebuilt => {
                 "a violation was found, but the search was stopped before it could build the counterexample; let it run longer"
             }
             Undecided::MergedNotices => {
-                "notices were merged; use `search::explore`, which confirms such proofs"
+                "notifications were merged; use `search::explore`, which confirms such proofs"
             }
             Undecided::AnyClients => "it is proved only for some numbers of clients",
-            Undecided::Skipped => "the search stopped, because the check has failed already",
+            Undecided::Skipped => "the search stopped, because the check had already failed",
             Undecided::NotSearched => "no complete search has checked this property",
         })
     }

@@ -60,7 +60,8 @@ impl Advice {
         let names = Vec::from_iter(data.plan.by_name.iter().map(|it| it.name()));
         if data.cut_off().is_some() {
             self.remarks.push(format!(
-                "The data alone may have a larger margin. That search was cut short; to complete it, use --property {}.", names.join(",")
+                "The margin may be larger if only the data has to be safe. A limit stopped that \
+                 search; to complete it, use --property {}.", names.join(",")
             ));
             return;
         }
@@ -92,7 +93,8 @@ impl Advice {
         for attempt in others {
             let keys = listed(margin.plan.not_configurable(attempt), "or");
             self.fix.push(format!(
-                "{} takes a change of code: the real system has no setting {keys}.",
+                "{} needs a change to the code, because the real system does not have the setting \
+                 {keys}.",
                 describe(attempt)
             ));
         }
@@ -113,7 +115,8 @@ impl Advice {
                 "No setting within the system's limits was found that tolerates {target} ({unchanged})."
             ),
             _ if remedies.attempts.is_empty() => format!(
-                "No setting was tried for {target} ({unchanged}), because no inequality gives a value for a parameter."
+                "No setting was tried for {target} ({unchanged}), because there is no inequality \
+                 from which to compute a parameter's value."
             ),
             _ => format!(
                 "No setting or pair of settings was found that tolerates {target} ({unchanged})."
@@ -143,7 +146,7 @@ fn faults(margin: &Margin, cause: &Cause) -> String {
         Vec::from_iter(cause.faults.iter().map(Fault::describe)),
     );
     if faults.is_empty() {
-        format!("{place}, {harm}, and it takes no fault at all.")
+        format!("{place}, {harm} even without any fault.")
     } else {
         format!("{place}, {harm} through {}.", joined(faults, "and"))
     }
@@ -155,12 +158,12 @@ fn reason(margin: &Margin, reason: &Reason) -> Vec<String> {
         Reason::Order(property) => {
             let harm = harm((*property).into());
             return vec![format!(
-                "No duration matters: {harm} by the order of events."
+                "The durations do not matter: {harm} because of the order of events alone."
             )];
         }
     };
     let simplified = inequality.simplified(&margin.plan);
-    let mut values = format!("Here that is {}", simplified.in_values);
+    let mut values = format!("With the current values, that is {}", simplified.in_values);
     for term in inequality.terms.iter().filter(|it| it.unit > 1) {
         let (key, unit) = (
             term.key.as_deref().unwrap_or_default(),
@@ -185,7 +188,7 @@ fn no_remedy(margin: &Margin, cause: &Cause, remedies: &Remedies) -> Vec<String>
     let mut lines = Vec::new();
     let value = margin.plan.tunable.describe(cause.value).replace(' ', "");
     lines.push(if remedies.is_incomplete {
-        format!("A short search found no remedy; --tolerate {value} searches further.")
+        format!("A short search did not find a fix; use --tolerate {value} to search further.")
     } else {
         "No setting or pair of settings was found that prevents it.".to_owned()
     });
@@ -193,7 +196,7 @@ fn no_remedy(margin: &Margin, cause: &Cause, remedies: &Remedies) -> Vec<String>
         .attempts
         .iter()
         .find(|it| Probe::of(&it.check) == Probe::Unknown && it.check.model_error().is_none());
-    let candidate = undecided.map(|it| format!("Neither refuted nor proved: {}.", change(it)));
+    let candidate = undecided.map(|it| format!("This change may help, but its check did not reach a verdict: {}.", change(it)));
     lines.extend(candidate.or_else(|| any_pause(margin)));
     lines
 }
@@ -220,7 +223,7 @@ fn tolerance_remarks(margin: &Margin, tolerance: &Tolerance) -> Vec<String> {
         lines.push(format!("Tried without success: {singles}."));
     }
     if !has_proof && remedies.is_incomplete {
-        lines.push("The search ended with settings left to try.".to_owned());
+        lines.push("The search ended before it had tried all settings.".to_owned());
     }
     lines.extend(any_pause(margin));
     lines

@@ -120,7 +120,8 @@ fn block(margin: &Margin, advice: Advice, options: &ReportOptions) -> Block {
         block.label = MEASURED;
     }
     block.add(Field::Scope, margin.explanation_cut_off.map(|limit| {
-        format!("The margin is complete, but {limit} stopped its explanation: the inequality or a remedy may be missing.")
+        format!("The margin is complete, but {limit} stopped the search for its explanation, so the \
+             inequality or a fix may be missing.")
     }));
     let further = margin.tolerance.iter().flat_map(Tolerance::checks);
     let mut rows = margin
@@ -179,23 +180,25 @@ fn notes(margin: &Margin) -> Vec<String> {
         .collect();
     let mut notes = vec![
         format!(
-            "Checked {} at a resolution of {}, for: {}.",
+            "Checked {} at a resolution of {}, for these properties: {}.",
             counted(checked.len(), "value"),
             key.describe(margin.range.resolution),
             margin.properties().join(", ")
         ),
         if margin.plan.is_monotone {
-            "Monotone by construction: a larger bound only adds executions.".to_string()
+            "A larger value only adds executions, so every value below a safe value is safe too.".to_string()
         } else {
             format!(
-                "Not known to be monotone: the result holds only at the checked values: {}.",
+                "A value between two safe values may be unsafe, so the result holds only at the \
+                 checked values: {}.",
                 list(checked)
             )
         },
     ];
     if margin.as_configured.is_some() {
         let note =
-            "The configuration as it stands is none of these values, and was checked separately.";
+            "The configuration as it is written does not match any of these values, and was \
+             checked separately.";
         notes.push(note.to_owned());
     }
     if margin
@@ -223,7 +226,8 @@ fn notes(margin: &Margin) -> Vec<String> {
             .find_map(PropertyResult::vacuity);
         let reason = reason.unwrap_or_else(|| "no property applies".to_owned());
         notes.push(format!(
-            "A proof is vacuous at {}, because {reason}. `check --set` shows the way out.",
+            "A proof is vacuous at {}, because {reason}. Run `check --set` with such a value to \
+             see what to do.",
             list(vacuous)
         ));
     }
@@ -236,7 +240,7 @@ fn notes(margin: &Margin) -> Vec<String> {
         && margin.points.contains_key(&margin.range.to)
     {
         notes.push(format!(
-            "The search ends at {}; --to extends it.",
+            "The search ends at {}; use --to to try larger values.",
             key.describe(margin.range.to)
         ));
     }

@@ -22,8 +22,9 @@ pub(super) fn render() -> Result<Body, StudyError> {
     );
     let sums = table(&["what", "how", "so"], sums(&execution)?);
     let commentary = format!(
-        "At the tick in which A's write lands, the lock is held by {}. No rival corrupts the value, \
-         but a client that the lock service would have turned away, had anybody asked.",
+        "At the tick in which A's write arrives, the lock is held by {}. The value is not \
+         corrupted by a second holder, but by a client that has lost the lock. The lock service \
+         would have said so, but nobody asked it.",
         holder(&execution, written(&execution, A)?)
     );
     let text = format!("{ticks}\n{sums}\n{}", paragraph(&commentary));
@@ -121,7 +122,7 @@ fn sums(execution: &Execution) -> Result<Vec<Vec<String>>, StudyError> {
         ),
         row(
             "B's lease after its release",
-            "cut off there".to_string(),
+            "ends at the release".to_string(),
             lease_of(execution, B),
         ),
         row(
@@ -130,7 +131,7 @@ fn sums(execution: &Execution) -> Result<Vec<Vec<String>>, StudyError> {
             (b.start - a_end).to_string(),
         ),
         row(
-            "ticks from its end to A's write",
+            "ticks from A's expiry to its write",
             format!("{a_writes} - {a_end}"),
             (a_writes - a_end).to_string(),
         ),

@@ -13,9 +13,9 @@ pub(super) fn render(options: &ReportOptions) -> Result<Body, StudyError> {
     let execution = Experiment::guide()?.run()?;
     let story = explanation::explain(&execution.trace, Property::StaleOverwrite);
     let commentary = format!(
-        "The value ends as {}, the work of a client without a lock on top of the work of a client \
-         with one. The list of leases is the defence of the lock service: it never promised the lock \
-         to two clients at once.",
+        "The value ends as {}: a client without the lock has overwritten the work of a client \
+         that had the lock. The list of leases shows that the lock service did nothing wrong, \
+         because it never promised the lock to two clients at the same time.",
         execution.value()
     );
     let text = format!(

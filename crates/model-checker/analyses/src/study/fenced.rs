@@ -50,25 +50,25 @@ pub(super) fn render(options: &ReportOptions) -> Result<Body, StudyError> {
     text += &paragraph(&commentary(&unfenced, &fenced));
     let is_refused = matches!(fenced.wrote_at(A), Some((_, false)));
     Ok(Body::new(text).claim(
-        "Fencing refuses that write, and changes nothing else",
+        "Fencing rejects that write, and changes nothing else",
         is_refused && differ.len() == 1,
     ))
 }
 
 fn commentary(unfenced: &Execution, fenced: &Execution) -> String {
     let leases = if unfenced.trace.leases == fenced.trace.leases {
-        "The leases are the same to the tick: the fence is in the resource, and the lock service knows \
-         nothing of it."
+        "The leases are exactly the same in both runs, because the resource checks the tokens, \
+         and the lock service is not involved."
     } else {
         "The leases differ."
     };
     let rejection = match fenced.wrote_at(A) {
-        Some((_, false)) => " A learns that its work came too late and can begin again.",
+        Some((_, false)) => " A learns that its write came too late, and can start again.",
         _ => "",
     };
     format!(
-        "{leases}{rejection} The value ends as {} instead of {}: A's work is discarded, not saved, which is \
-         right, as it was computed from a value that is gone.",
+        "{leases}{rejection} The value ends as {} instead of {}. A's work is discarded, which is \
+         correct, because A computed it from a value that has since been replaced.",
         fenced.value(),
         unfenced.value()
     )

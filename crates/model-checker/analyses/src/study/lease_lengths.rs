@@ -24,14 +24,16 @@ pub(super) fn render(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
     let parts = [
         by_ttl()?,
         paragraph(
-            "A shorter lease changes nothing: B takes the lock when it comes, not when the lease is over. \
-             A longer one makes B wait, a tick for each tick, until B in truth waits for A to finish.",
+            "A shorter lease changes nothing, because B takes the lock when B arrives, and A's \
+             lease has already expired by then. A longer lease makes B wait one more tick for \
+             each extra tick of the lease, until B simply waits for A to finish.",
         ),
         drawn(&written),
         formula(&written)?,
         paragraph(
-            "The same cells with every schedule searched: A is paused once, anywhere and for at most so \
-             long, and within a tick either client can be first.",
+            "The next table has the same cells, but every execution is searched. A is paused \
+             once, at any step and for at most the given time, and within a tick either client \
+             can go first.",
         ),
         drawn(&searched),
         boundaries(&searched)?,
@@ -39,8 +41,8 @@ pub(super) fn render(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
         by_rule(&written, &searched, searches)?,
         boundary(&searched, searches)?,
         paragraph(
-            "Every pause and every lease up to 40, all 1,600 of them searched, and the boundary as a \
-             formula: fencepost sweep pause=1..40 ttl=1..40",
+            "This command searches all 1,600 combinations of a pause and a lease up to 40, and \
+             prints the boundary as a formula: fencepost sweep pause=1..40 ttl=1..40",
         ),
     ];
     let text = parts.join("\n");
@@ -48,7 +50,7 @@ pub(super) fn render(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
     let inequality = format!("A run has a stale write exactly if pause > max({comes}, ttl)");
     let agreeing = agreeing(&written, comes, grid::is_corrupt, is_stale);
     let missed = missed(&written, &searched).count();
-    let correction = format!("some schedule corrupts the value in {missed} more cells");
+    let correction = format!("other runs corrupt the value in {missed} more cells");
     Ok(Body::new(text)
         .claim(&inequality, agreeing == written.len())
         .claim_or("Every other pause is harmless", missed == 0, &correction))
@@ -117,10 +119,11 @@ fn formula(written: &[Cell]) -> Result<String, StudyError> {
     let agreeing = agreeing(written, comes, grid::is_corrupt, is_stale);
     let lost = count(written, Outcome::LostUpdate);
     Ok(paragraph(&format!(
-        "Each cell is one written run, A first within a tick. pause > max({comes}, ttl) tells where a \
-         write is stale in {agreeing} of {} cells. As advice it says: take a lease longer than the \
-         longest pause. Nobody knows the longest pause. The guide counts every other cell as clean, also \
-         the {lost} in which B's write replaces that of A.",
+        "Each cell is one fixed run, in which A goes first within a tick. The formula pause > \
+         max({comes}, ttl) correctly predicts whether a write is stale in {agreeing} of {} cells. \
+         It suggests a lease that is longer than the longest pause, but nobody knows how long the \
+         longest pause is. The guide counts all other cells as clean, including the {lost} in \
+         which B's write replaces A's write.",
         written.len()
     )))
 }
@@ -154,9 +157,10 @@ fn difference(written: &[Cell], searched: &[Cell]) -> String {
         })
         .collect();
     let commentary = format!(
-        "In {} cells the guide's run has no stale write and some schedule corrupts the value all the \
-         same. They lie on the boundary, where it matters who is first within a tick, and just before \
-         it, where A's write falls between B's read and B's write:",
+        "In {} cells the guide's run has no stale write, but another execution still corrupts the \
+         value. These cells lie on the boundary, where it matters which client goes first within \
+         a tick, and just before the boundary, where A's write falls between B's read and B's \
+         write:",
         named.len()
     );
     format!("{}{}", paragraph(&commentary), named.concat())
@@ -174,7 +178,7 @@ fn by_rule(
             Fencing::Off => (written.to_vec(), searched.to_vec()),
             rule => (grid::written(rule)?, grid::searched(rule, searches)?),
         };
-        for (how, cells) in [("the guide's runs", guide), ("every schedule", all)] {
+        for (how, cells) in [("the guide's runs", guide), ("every execution", all)] {
             rows.push(vec![
                 rule.name().to_string(),
                 how.to_string(),
@@ -191,8 +195,9 @@ fn by_rule(
         "only lost update",
         "neither",
     ];
-    let commentary = "A fence that looks at writes alone leaves lost updates: until B has written, the resource \
-                cannot know that there is a newer grant. It knows when reads carry the token too.";
+    let commentary = "If the resource checks only the tokens of writes, updates can still be lost: until B has \
+         written, the resource cannot know that there is a newer grant. If reads carry the token \
+         too, the resource learns about the newer grant from B's read.";
     Ok(format!(
         "{}\n{}",
         table(&titles, rows),

@@ -12,7 +12,8 @@ use super::table::paragraph;
 
 pub(super) fn counters(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
     let introduction = "Three servers each count their own grants. A client's token is the highest count that it \
-        gets, and the store compares tokens. A search of every schedule, with two attempts for each client:";
+         gets, and the store compares tokens. These are the results of searching every execution, \
+         with two attempts for each client:";
     let (model, broken) = ("independent-counters", "fenced");
     let variants = [("all servers", "in-step"), ("any of the servers", broken)];
     let (table, [all, some]) = searches.compare(
@@ -30,7 +31,8 @@ pub(super) fn counters(searches: &SearchOptions<'_>) -> Result<Body, StudyError>
 
 pub(super) fn clocks(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
     let introduction = "The guide's clocks are perfect. With other clocks, the lock itself can fail, even if no \
-        client pauses. A search of every schedule of Redlock on three servers:";
+         client pauses. These are the results of searching every execution of Redlock on three \
+         servers:";
     let (model, broken) = ("redlock", "clock-jump");
     let variants = [
         ("are exact", "as-specified"),
@@ -55,11 +57,11 @@ pub(super) fn clocks(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
 }
 
 pub(super) fn restarts(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
-    let introduction = "The guide's servers never forget a lease. A search of every schedule of Redlock on three \
-        servers, with one restart and no pause:";
+    let introduction = "The guide's servers never forget a lease. These are the results of searching every \
+         execution of Redlock on three servers, with one restart and no pause:";
     let (model, broken) = ("redlock", "forgetful-restart");
     let variants = [
-        ("answers at once", broken),
+        ("responds immediately", broken),
         ("waits until its leases are over", "delayed-restart"),
     ];
     let (table, [at_once, _]) = searches.compare(
@@ -86,7 +88,7 @@ fn example(search: &Search, property: Property, model: &str, variant: &str) -> S
     };
     format!(
         "{}  fencepost check {model} --variant {variant} --property {}\n",
-        paragraph(&format!("{cause} For the timeline:")),
+        paragraph(&format!("{cause} To see the timeline, run:")),
         property.name()
     )
 }

@@ -44,10 +44,11 @@ pub(super) fn render(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
     let stuck = run(false, false)?;
     let denied = stuck.denials(B);
     let commentary = format!(
-        "Without expiry the value is safe: B waits until A gives the lock back. But if A does not come \
-         back, B is denied in each of the {denied} ticks until the run is cut off at {CUT}, and would be \
-         for ever. The clause that lets B go on is the clause that lets A's write come too late. A search \
-         of every schedule, with clients that come and stop when they like:",
+        "Without expiry the value is safe, because B waits until A releases the lock. But if A \
+         never resumes, B is denied the lock in each of the {denied} ticks until the run is cut \
+         off at {CUT}, and it would be denied forever. The expiry that lets B continue is also \
+         what lets A's write come too late. These are the results of searching every execution, \
+         with clients that can start and stop at any time:",
     );
     let asked = [
         Property::StaleOverwrite,

@@ -55,8 +55,8 @@ fn holder() -> Result<String, StudyError> {
     Ok(answered(
         "1. Who holds the lock when A's write corrupts the value?",
         &format!(
-            "At tick {tick}: {who}. Between its grant and its write A makes {contacts} requests to \
-             the lock service, so there is nothing that a better lock service could refuse."
+            "At tick {tick}: {who}. Between its grant and its write, A makes {contacts} requests \
+             to the lock service, so a better lock service would not have anything to reject."
         ),
     ))
 }
@@ -88,9 +88,10 @@ fn half_open() -> Result<String, StudyError> {
     Ok(answered(
         "2. What exactly does \"no leases overlap\" say, and why half-open intervals?",
         &format!(
-            "That no server has promised one instant to two clients, at any time of the run. Of the {} runs \
-             of 6.4 and 6.5, {} have leases that overlap. In {touching} of them one lease begins at the very \
-             tick at which another ends; counted as closed intervals these would be false alarms.",
+            "It says that no server has promised the lock to two clients for the same instant, at \
+             any time in the run. Of the {} runs of 6.4 and 6.5, {} have leases that overlap. In \
+             {touching} of the runs, one lease begins at exactly the tick at which another lease \
+             ends. If an interval included its end, these runs would be false alarms.",
             runs.len(),
             overlapping.count(),
         ),
@@ -109,8 +110,9 @@ fn shorter_lease() -> Result<String, StudyError> {
     Ok(answered(
         "3. Why does a shorter lease change nothing?",
         &format!(
-            "B acquires at max({comes}, ttl), and it comes at {comes}. With every lease from 1 to \
-             {last_without_effect} ticks that is tick {comes}, so the run goes on as it does with {usual}.",
+            "B acquires the lock at max({comes}, ttl), because it arrives at tick {comes}. With \
+             every lease from 1 to {last_without_effect} ticks, that is tick {comes}, so the run \
+             continues as it does with a lease of {usual}.",
         ),
     ))
 }
@@ -137,9 +139,11 @@ fn when_a_check_helps(searches: &SearchOptions<'_>) -> Result<String, StudyError
     Ok(answered(
         "4. When does it help to ask the lock service again before the write?",
         &format!(
-            "In the run of 6.1, if A asks from tick {first} to {last}, when its lease is over already; not if it \
-             asks from {from} to {}. In general, if no pause comes between the answer and the write. A cannot \
-             arrange that: with the question as its last step before the write, a search finds stale-overwrite {}.",
+            "In the run of 6.1, it helps if A asks from tick {first} to {last}, when its lease \
+             has already expired. It does not help if A asks from tick {from} to {}. In general, \
+             it helps only if there is no pause between the response and the write, and A cannot \
+             guarantee that. Even if A asks in its last step before the write, a search finds \
+             stale-overwrite {}.",
             first.saturating_sub(1),
             found.join("")
         ),
@@ -153,8 +157,9 @@ fn fenced_value() -> Result<String, StudyError> {
     Ok(answered(
         "5. Fencing makes the value 'B' and not 'AB'. Is that a defect of the fix?",
         &format!(
-            "No. A computed its write from a value that B has replaced, so it may not be applied. With fencing \
-             the value ends as {}, and A is told. If A then begins again, it ends as {}: both updates are there.",
+            "No. A computed its write from a value that B has replaced, so the write must not be \
+             applied. With fencing, the value ends as {}, and A is told that its write was \
+             rejected. If A then starts again, the value ends as {}, which contains both updates.",
             once.value(),
             again.value()
         ),
@@ -177,8 +182,9 @@ fn perfect_lock(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
     Ok(answered(
         "6. Does a lock service that never forgets make the failure of 6.1 go away?",
         &format!(
-            "No. One server that never fails stands for such a service, and every schedule of it was searched \
-             ({}). The lock was never at fault.",
+            "No. A single server that never fails represents such a service, and every execution \
+             with that server was searched ({}). The lock service was never the cause of the \
+             failure.",
             commentary.join("; ")
         ),
     ))
@@ -210,12 +216,13 @@ fn without_tokens(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
         "stale-overwrite",
         "lost-update",
     ];
-    let commentary = "Use what the store has. A conditional write, accepted only if the object is still the one that was \
-                read, loses no update and needs no token. Otherwise give each holder an object of its own and let \
-                one step at the end choose, or make the work safe to do twice and use the lock only to save effort.";
+    let commentary = "Use what the store offers. A conditional write is accepted only if the object has not \
+         changed since it was read, so it does not lose an update and does not need a token. \
+         Otherwise, give each holder its own object, and choose one of the objects in a single \
+         step at the end. Or make the work safe to do twice, and use the lock only to save effort.";
     Ok(format!(
         "{}\n{}\n{}",
-        wrapped("7. And if the store knows no fencing tokens?", "", INDENT),
+        wrapped("7. What if the store does not support fencing tokens?", "", INDENT),
         indented(&table(&titles, rows)),
         wrapped(commentary, INDENT, INDENT) + "\n",
     ))

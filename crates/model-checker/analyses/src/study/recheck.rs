@@ -86,11 +86,12 @@ pub(super) fn render(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
         "value",
         "stale overwrite",
     ];
-    let first = "The step in which A asks cuts its pause in two. Every answer is true at the tick in which it is given. It helps only if nothing but the write \
-                 comes after it, which A cannot guarantee. Wherever A puts the question, a search puts a pause \
-                 behind it:";
-    let second = "The last line is the one that helps: the store itself looks at the lock, in the same step in \
-                  which it writes.";
+    let first = "The step in which A asks the lock service splits A's pause in two. Every response is \
+         true at the tick in which it is given. But the response helps only if the write follows \
+         immediately, which A cannot guarantee. Wherever A asks, a search finds an execution with \
+         a pause after the response:";
+    let second = "Only the last row helps: the store itself checks the lock, in the same step in which it \
+         writes.";
     let asked = [Property::StaleOverwrite, Property::LostUpdate];
     let variants = [
         ("the client, right before the write", "before-the-write"),

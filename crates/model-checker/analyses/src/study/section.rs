@@ -26,7 +26,7 @@ impl GuideSection {
     pub const ALL: &[GuideSection] = &[
         GuideSection {
             number: "5.1",
-            title: "What the expiry of a lease buys, and what it costs",
+            title: "The benefit and the cost of a lease that expires",
             render: |_, searches| no_expiry::render(searches),
         },
         GuideSection {
@@ -46,7 +46,7 @@ impl GuideSection {
         },
         GuideSection {
             number: "6.3",
-            title: "The same schedule with fencing",
+            title: "The same run with fencing",
             render: |options, _| fenced::render(options),
         },
         GuideSection {
@@ -56,12 +56,12 @@ impl GuideSection {
         },
         GuideSection {
             number: "6.5",
-            title: "Does another length of the lease help?",
+            title: "Does a different lease length help?",
             render: |_, searches| lease_lengths::render(searches),
         },
         GuideSection {
             number: "6.6",
-            title: "Where the effect vanishes",
+            title: "When the corruption disappears",
             render: |options, _| vanishing::render(options),
         },
         GuideSection {
@@ -71,7 +71,7 @@ impl GuideSection {
         },
         GuideSection {
             number: "7.3",
-            title: "Refuse what is older, or require what is newer?",
+            title: "Reject older tokens, or require newer tokens?",
             render: |_, _| strict::render(),
         },
         GuideSection {
@@ -126,7 +126,8 @@ impl GuideSection {
         let states_before = searches.states();
         let mut body = (self.render)(options, searches)?;
         if searches.states() > states_before {
-            body.text += "\nAs in the guide, these searches are in lockstep: one step per tick.\n";
+            body.text += "\nAs in the guide, these searches assume that each running client takes exactly \
+                 one step per tick.\n";
         }
         Ok(body)
     }

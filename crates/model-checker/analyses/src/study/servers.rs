@@ -40,9 +40,9 @@ pub(super) fn render() -> Result<Body, StudyError> {
     let rows = runs.iter().zip(&outcomes).map(row).collect();
     let same = outcomes.array_windows().all(|[one, next]| one == next);
     let commentary = if same {
-        "Only the quorum changes. A majority protects from servers that fail or disagree, and here \
-         none does: every answer was right when it was given, and grew old in a client that was not \
-         running."
+        "Only the quorum changes. A majority protects against servers that fail or disagree, but \
+         here no server fails or disagrees. Every response was correct when it was given, and \
+         became outdated while the client was paused."
     } else {
         "The number of servers makes a difference."
     };

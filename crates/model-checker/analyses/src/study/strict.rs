@@ -41,10 +41,11 @@ pub(super) fn render() -> Result<Body, StudyError> {
             rows.push(row(case, refuses, &run(rule)?));
         }
     }
-    let titles = ["case", "refuses", "A's writes", "value", "false rejection"];
-    let commentary = "A stale token is below the bar, so both comparisons refuse it. They differ for the token that \
-                raised the bar itself: with <= a lease is good for one write, and the holder locks itself out \
-                with it.";
+    let titles = ["case", "rejects", "A's writes", "value", "false rejection"];
+    let commentary = "`bar` is the highest token that the store has seen. A stale token is lower, so both \
+         comparisons reject it. They differ for a token that is equal to `bar`: with <=, a holder \
+         can write only once per lease, because its own first write makes the store reject its \
+         token.";
     let text = format!("{}\n{}", table(&titles, rows), paragraph(commentary));
     let accepted = |rule| {
         let writes = two_writes(rule)?.writes(A);
@@ -61,7 +62,7 @@ fn row(case: &str, refuses: &str, execution: &Execution) -> Vec<String> {
         .writes(A)
         .into_iter()
         .map(|(tick, accepted)| {
-            let fate = if accepted { "accepted" } else { "refused" };
+            let fate = if accepted { "accepted" } else { "rejected" };
             format!("{tick} {fate}")
         })
         .collect();

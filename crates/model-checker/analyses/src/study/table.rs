@@ -61,7 +61,7 @@ pub(super) fn paragraph(text: &str) -> String {
 pub(super) fn write_of(execution: &Execution, client: ClientId) -> String {
     match execution.wrote_at(client) {
         Some((tick, true)) => tick.to_string(),
-        Some((tick, false)) => format!("{tick} refused"),
+        Some((tick, false)) => format!("{tick} rejected"),
         None => NONE.to_string(),
     }
 }

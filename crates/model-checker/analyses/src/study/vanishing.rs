@@ -24,16 +24,17 @@ pub(super) fn render(options: &ReportOptions) -> Result<Body, StudyError> {
     let unlocked = idle.violated_at(Property::UnlockedWrite);
     let lost = count(&fenced, Outcome::LostUpdate);
     let first = format!(
-        "With fencing, {} of the {} cells of 6.5 have no stale write, whatever the pause and the lease. (An \
-         update is lost in {lost} of them all the same; 6.5 says why.)",
+        "With fencing, {} of the {} cells of 6.5 have no stale write, whatever the pause and the \
+         lease. An update is still lost in {lost} of them, and section 6.5 explains why.",
         fenced.len() - stale,
         fenced.len()
     );
     let at = unlocked.iter().map(ToString::to_string).collect::<Vec<_>>();
     let second = format!(
-        "Without fencing, and with B coming at tick {LATE}, the value ends as {}, which is right. Writes \
-         without the lock: {}, at tick {}, as before. The danger is the same, only nobody was there to be \
-         hurt. That a system has worked for years may mean no more than that.",
+        "Without fencing, and with B arriving at tick {LATE}, the value ends as {}, which is \
+         correct. The number of writes without the lock is still {}, at tick {}. The danger is \
+         the same, but no other client was using the value at that time. A system that has worked \
+         for years may only have been lucky in this way.",
         idle.value(),
         unlocked.len(),
         at.join(", ")
@@ -59,7 +60,7 @@ pub(super) fn render(options: &ReportOptions) -> Result<Body, StudyError> {
             &correction,
         )
         .claim(
-            "Without a rival, the late write happens but does no harm",
+            "Without a second client, the late write does no damage",
             !unlocked.is_empty() && !is_harmed,
         ))
 }

@@ -266,8 +266,8 @@ impl<'a> Parser<'a> {
         Unit::common(dimension, &values).map(Some).ok_or_else(|| {
             self.error(
                 span,
-                "this axis is too fine",
-                "its values must be at most 65,535 of one unit",
+                "the values of this axis are too precise",
+                "each value must be at most 65,535 times the unit that all values share",
             )
             .help(["use rounder values; `fencepost margin` finds an exact threshold"])
         })
@@ -310,7 +310,7 @@ impl<'a> Parser<'a> {
             let [from, to] = [0, 1].map(|at| self.words(parts[at].clone()));
             let title = format!("this range of {} is empty", quoted(&quantity.key));
             let error = self.error(span, &title, "empty range");
-            return Err(error.help([format!("the smaller number comes first: {to}..{from}")]));
+            return Err(error.help([format!("write the smaller number first: {to}..{from}")]));
         }
         Ok(((from..=to).step_by(usize::from(step)).collect(), step))
     }
@@ -352,7 +352,7 @@ impl<'a> Parser<'a> {
         let step: Option<u16> = self.words(span.clone()).parse().ok();
         step.filter(|step| *step > 0).ok_or_else(|| {
             let title = format!(
-                "a step is a whole number from 1, not {}",
+                "a step must be a whole number of at least 1, not {}",
                 quoted(self.words(span.clone()))
             );
             self.error(span, &title, "invalid step")
@@ -397,8 +397,8 @@ mod tests {
             ),
             ("ttl=a..b", "from 1 to 10000", "a"),
             ("ttl=9..3", "3..9", "9..3"),
-            ("ttl=1..9..0", "a step is a whole number from 1", "0"),
-            ("ttl=1..9..x", "a step is a whole number from 1", "x"),
+            ("ttl=1..9..0", "a step must be a whole number of at least 1", "0"),
+            ("ttl=1..9..x", "a step must be a whole number of at least 1", "x"),
         ] {
             let error = Axis::parse(argument).unwrap_err();
             let message = error.to_string();

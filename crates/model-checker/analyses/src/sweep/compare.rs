@@ -47,7 +47,8 @@ impl Prediction {
             .iter()
             .any(|property| !plan.asked.contains(property))
         {
-            let title = "a formula is about `stale-overwrite`, which does not apply to this model";
+            let title = "by default, a formula predicts `stale-overwrite`, which does not apply to this \
+                 model";
             return Err(SpecError::new(title).help(["name another property with --property"]));
         }
         let truths = combinations(plan.axes())

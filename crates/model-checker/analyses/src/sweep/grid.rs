@@ -399,7 +399,7 @@ impl Grid {
         match kind {
             Kind::Clean if !self.warnings.is_empty() => "clean, apart from warnings".to_string(),
             Kind::Clean if self.asked_by_name => format!("clean: no failure of {}", self.names()),
-            Kind::Clean => "clean: no property asked fails".to_string(),
+            Kind::Clean => "clean: no checked property fails".to_string(),
             Kind::StaleOverwrite => "stale overwrite".to_string(),
             Kind::LostUpdate if self.asked.contains(Property::StaleOverwrite) => {
                 "lost update without a stale overwrite".to_string()

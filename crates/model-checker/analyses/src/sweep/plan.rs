@@ -231,10 +231,10 @@ fn check_axis_count(axes: &[Axis]) -> Result<(), SpecError> {
         [_] | [_, _] => Ok(()),
         [_, _, third, ..] => Err(SpecError::at(
             &third.key_place(),
-            "a sweep has one axis or two",
+            "a sweep can have at most two axes",
             "one too many",
         )
-        .help(["give this one a value with --set, and sweep again for each value"])),
+        .help(["give this key a value with --set, and sweep again for each value"])),
     }
 }
 
@@ -244,7 +244,7 @@ fn check_no_overlap(axes: &[Axis], overrides: &[Override]) -> Result<(), SpecErr
     {
         let title = format!("both axes set `{}`", other.key());
         let error = SpecError::at(&other.key_place(), title, "set by this axis");
-        return Err(error.beside(&one.key_place(), "and by this one"));
+        return Err(error.beside(&one.key_place(), "and by this axis"));
     }
     for axis in axes {
         let overlaps = |set: &&Override| Quantity::overlaps(set.key(), axis.key());
@@ -255,8 +255,8 @@ fn check_no_overlap(axes: &[Axis], overrides: &[Override]) -> Result<(), SpecErr
             .iter()
             .find(|set| overlaps(set) && !whole_table(set))
         {
-            let title = format!("`{}` is set as well as swept", axis.key());
-            let error = SpecError::at(&axis.key_place(), title, "this axis gives it every value");
+            let title = format!("`{}` is both set with --set and used as an axis", axis.key());
+            let error = SpecError::at(&axis.key_place(), title, "this axis already gives the key its values");
             return Err(error.help([format!("leave out --set {}", set.argument())]));
         }
     }
@@ -271,7 +271,7 @@ fn check_cell_count(axes: &[Axis]) -> Result<(), SpecError> {
             format!("a sweep has at most {MOST_CELLS} cells, not {cells}"),
             "",
         )
-        .help(["take fewer values, or a wider step: KEY=FROM..TO..STEP"])),
+        .help(["use fewer values, or a larger step: KEY=FROM..TO..STEP"])),
         _ => Ok(()),
     }
 }

@@ -35,7 +35,7 @@ fn verdict(grid: &Grid, series: &Series) -> String {
     let cells = cells(found.known);
     let violated = grouped(found.violated);
     let unknown = grid.cells().len() - found.known;
-    let known = if unknown == 0 { "" } else { " that are known" };
+    let known = if unknown == 0 { "" } else { " that have a verdict" };
     match &found.shape {
         _ if found.known == 0 => format!("{name} is unknown in every cell."),
         Shape::Nowhere => format!("{name} is {word} in none of the {cells}{known}."),
@@ -62,12 +62,12 @@ fn lost_without_stale(grid: &Grid) -> Option<String> {
     let cells = in_cells(count);
     match grid.fencing? {
         Fencing::Off => Some(format!(
-            "{cells} an update is lost although nothing stale is written. Fencing of writes changes \
-             nothing there: it refuses stale writes, and there are none. To see whether fencing of \
-             reads does, sweep again with --fencing reads."
+            "{cells} an update is lost although there is no stale write. Fencing of writes does \
+             not help there, because it only rejects stale writes. To see whether fencing of \
+             reads helps, sweep again with --fencing reads."
         )),
         rule => {
-            let found = format!("{cells} an update is lost although nothing stale is written.");
+            let found = format!("{cells} an update is lost although there is no stale write.");
             let advice = advice(Property::LostUpdate, rule).map(|advice| format!(" {advice}"));
             Some(found + &advice.unwrap_or_default())
         }
@@ -91,14 +91,15 @@ fn others(grid: &Grid) -> Option<String> {
 fn qualifications(grid: &Grid) -> Vec<String> {
     let mut all = Vec::new();
     for id in &grid.tolerated {
-        all.push(format!("{id} is tolerated: it does not fail `check`."));
+        all.push(format!("{id} is tolerated: it can be violated without failing `check`."));
     }
     if grid.has_omissions {
         all.push("The model has an error, so no cell would pass `check`.".to_owned());
     }
     for (reason, count) in &grid.vacuous {
         all.push(format!(
-            "{} a proof is vacuous, because {reason}. `check --set` shows the way out.",
+            "{} a proof is vacuous, because {reason}. Run `check --set` with the values of such a \
+             cell to see what to do.",
             in_cells(*count)
         ));
     }

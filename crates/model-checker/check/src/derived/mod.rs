@@ -100,7 +100,7 @@ impl Session {
         let (mut plan, limit) = (derived.plan, derived.limit);
         // A derived check takes nothing that a later verdict may need.
         if self.budget.is_reserved() || limit.states == 0 {
-            return Err("no states are left for it");
+            return Err("the limit on states has been used up");
         }
         plan.meter = plan.meter.part(Some(derived.purpose));
         plan.early_end = Some(EarlyEnd {

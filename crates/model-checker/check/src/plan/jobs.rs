@@ -66,8 +66,8 @@ impl Options {
         named: &[PropertyId],
     ) -> Result<Vec<JobPlan>, RequestError> {
         if self.try_faults || self.compare.is_some() {
-            let title = "jobs take neither --try-faults nor --compare";
-            let help = "their report has each fault already, with and without the fix";
+            let title = "--try-faults and --compare cannot be used with jobs";
+            let help = "the report on jobs already shows each fault, with and without the fix";
             return Err(SpecError::new(title).help([help]).into());
         }
         let file = &Arc::new(file.clone());

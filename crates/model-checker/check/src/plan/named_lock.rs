@@ -64,14 +64,16 @@ fn check_lock(Part { file, set, .. }: &Part) -> Result<(), SpecError> {
     if !file.takes_storage() {
         let title = format!("{} cannot be used with `--job`", quoted(&file.name));
         return Err(SpecError::new(title).in_file(&file.origin).help([
-            "leave it out, or name a lock that takes `--storage`; `fencepost models` lists them",
+            "leave out the lock's name, or name a lock that accepts `--storage`; `fencepost \
+             models` lists these locks",
         ]));
     }
     if let Some(option) = set
         .iter()
         .find(|option| option.key().starts_with("resource."))
     {
-        let title = "a job says itself what it writes, and with which rule";
+        let title = "this option does not apply to jobs, because a job's steps already say what it writes \
+             and how the write is checked";
         return Err(
             SpecError::at(&option.entry().key_place, title, "").help(["leave this option out"])
         );
@@ -84,13 +86,14 @@ fn check_lock(Part { file, set, .. }: &Part) -> Result<(), SpecError> {
 pub(super) fn check_jobs(lock: &ModelFile, design: &Design) -> Result<(), SpecError> {
     let (title, help) = if design.operations().any(Operation::has_token) {
         (
-            "`with token` is checked only for the ideal lock, since the tokens of a real one may not increase".to_owned(),
+            "`with token` cannot be checked with a named lock: jobs assume that tokens always \
+             increase, and the tokens of a real lock may not".to_owned(),
             format!("leave the lock's name out, and check its tokens with `fencepost check {} --storage sql --fencing reads`", lock.argument()),
         )
     } else if !design.jobs.iter().any(Job::takes_lock) {
         (
             format!(
-                "no job takes a lock, so {} plays no part",
+                "no job takes a lock, so {} would not be used",
                 quoted(&lock.name)
             ),
             "add `lock` and `unlock`, or leave the lock's name out".to_owned(),

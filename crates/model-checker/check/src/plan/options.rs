@@ -214,7 +214,7 @@ impl Options {
         let error = SpecError::new("--accept does not apply to a check of all variants");
         error
             .in_file(origin)
-            .help(["choose one with --variant, or change its `expect`"])
+            .help(["choose a variant with --variant, or change the variant's `expect`"])
     }
 
     fn check_accepted(&self, plan: &CheckPlan) -> Result<(), SpecError> {

@@ -11,7 +11,8 @@ use fencepost_semantics::property::{Property, PropertyId};
 /// Explains [`label`] below a table.
 pub fn legend(has_bounds: bool) -> &'static str {
     if has_bounds {
-        "\"never\" and \"always\" are proved for every execution within the bounds"
+        "\"never\" and \"always\" are proved only within the listed bounds, such as \"at most 1 \
+         crash\""
     } else {
         "\"never\" and \"always\" are proved for every execution of this model"
     }
@@ -99,9 +100,11 @@ pub fn claims(properties: &[PropertyId], program: &Program) -> String {
 pub fn needed_pace(program: &Program) -> Option<&'static str> {
     program.mode.has_fast_steps.then(|| {
         if program.measures_time() {
-            "This needs steps that take less than a tick, which is not a fault."
+            "This happens only if some steps take less than a tick, which does not count as a \
+             fault."
         } else {
-            "This needs one client or thread to overtake another, which is not a fault."
+            "This happens only if one client or thread runs faster than another, which does not \
+             count as a fault."
         }
     })
 }

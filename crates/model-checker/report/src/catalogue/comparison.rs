@@ -12,20 +12,22 @@ use super::cell::{cell, item, line, paragraph, wrapped};
 
 const FIXES: &str = "What fixes it";
 
-const STORAGES: &str = "## Your lock with your storage\n\n\
-    ```sh\nfencepost check lease --storage sql --fencing cas\n```\n\n\
-    This passes, because a version column protects a row whatever the lock does. The \
-    [rules](../docs/guides/storage.md#storages-and-their-rules) `cas`, `issued`, `if-match` and `idempotency-key` \
-    pass with every lock that takes a storage. If your lock is missing below, use [`lease`](lease.md).\n";
+const STORAGES: &str = "## Your lock with your storage\n\n```sh\nfencepost check lease --storage sql --fencing \
+     cas\n```\n\nThis passes, because a version column protects a row whatever the lock does. The \
+     [rules](../docs/guides/storage.md#storages-and-their-rules) `cas`, `issued`, `if-match` and \
+     `idempotency-key` pass with every lock that accepts `--storage`. If your lock is not listed \
+     below, use [`lease`](lease.md).\n";
 
-const CHOOSING: &str = "## Choosing a lock\n\n\
-    Without such a rule, a holder that pauses for too long can lose an update. The table has the longest single pause \
-    that is harmless, with exact clocks, instant requests and no other fault unless stated. A system's page has the pauses for \
-    other settings, what else breaks the lock, and the commands that check each claim. Most claims are for two \
-    clients; see [three clients and longer work](../docs/results/real-systems.md#three-clients-and-longer-work).\n\n\
-    The last column says whether the lock can give a fencing token that protects a row from a holder that pauses. \
-    A system's page says how to get the token, and `--storage sql --fencing reads` shows what other faults do to it.\n\n\
-    | Model | System | Tolerated pause | Token |\n|---|---|---|---|\n";
+const CHOOSING: &str = "## Choosing a lock\n\nWithout one of these rules, a holder that pauses for too long can lose \
+     an update. The table shows the longest single pause that does not lose an update. Unless it \
+     says otherwise, it assumes exact clocks, instant requests and no other fault. A system's \
+     page has the pauses for other settings, what else breaks the lock, and the commands that \
+     check each claim. Most claims are for two clients; see [three clients and longer \
+     work](../docs/results/real-systems.md#three-clients-and-longer-work).\n\nThe last column \
+     says whether the lock can give a fencing token that protects a row from a holder that \
+     pauses. A system's page says how to get the token, and `--storage sql --fencing reads` shows \
+     what other faults do to it.\n\n| Model | System | Tolerated pause | Token \
+     |\n|---|---|---|---|\n";
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -104,7 +106,8 @@ impl Row {
         [
             (
                 "What breaks it",
-                "Each cause can lose an update, unless it names another harm. The command prints the counterexample.",
+                "Each cause can lose an update, unless it names another violation. The command \
+                 prints the counterexample.",
                 &self.breaks,
             ),
             (
@@ -137,7 +140,7 @@ pub(super) fn section<'a>(
                 row.added_token.as_deref().unwrap_or("Yes")
             }
             Some(_) => "No",
-            None => "Takes no storage",
+            None => "Does not accept `--storage`",
         };
         let _ = writeln!(
             text,
@@ -202,7 +205,7 @@ fn timing(model: &ModelFile, row: &Row) -> String {
             "**Margin.** In `defaults{set}`, a pause of {pause} loses an update. That counterexample is possible when"
         ));
         let legend = if sum.contains("allowance") {
-            "The allowance covers a few steps and message delays.\n"
+            "The allowance is the time for a few steps and message delays.\n"
         } else {
             ""
         };

@@ -21,17 +21,15 @@ const GENERATED: &str = "<!-- Generated: cargo run -- models --pages models -->\
 
 const NO_EXPECTATION: (&str, char) = ("no expectation", '·');
 
-const LEGEND: &str = "\n## Reading the verdicts\n\n\
-    These are the verdicts that the files expect and `fencepost check models/` verifies. A proof covers \
-    executions of any length, with the clients of the model (usually two) and within the bounds listed for its \
-    variant. A property without an expectation must hold if it is required. \
-    This command prints a counterexample:\n\n\
-    ```sh\nfencepost check MODEL --variant VARIANT --property PROPERTY\n```\n\n\
-    | Kind of variant | Describes |\n|---|---|\n\
-    | as-shipped | The system as released, with no option beyond what turns the lock on |\n\
-    | configurable | The system as released, with other options or added application code |\n\
-    | historical | An earlier release |\n\
-    | hypothetical | A repair or a defect that no release has |\n";
+const LEGEND: &str = "\n## Reading the verdicts\n\nThese are the verdicts that the files expect and `fencepost \
+     check models/` verifies. A proof covers executions of any length, with the clients of the \
+     model (usually two) and within the bounds listed for its variant. If a file does not state a \
+     verdict for a required property, that property must hold. This command prints a \
+     counterexample:\n\n```sh\nfencepost check MODEL --variant VARIANT --property \
+     PROPERTY\n```\n\n| Kind of variant | Describes |\n|---|---|\n| as-shipped | The system as \
+     released, with no option beyond what turns the lock on |\n| configurable | The system as \
+     released, with other options or added application code |\n| historical | An earlier release \
+     |\n| hypothetical | A repair or a defect that no release has |\n";
 
 /// Explains the lists of `variant_list`, which the pages have in place of tables.
 const LIST_LEGEND: &str = "\nA variant lists only the properties that fail or stay unknown. \
@@ -160,7 +158,7 @@ fn instructions(model: &ModelFile) -> String {
     if list.is_empty() {
         return list;
     }
-    format!("## What a setting asks of you\n\n{list}\n")
+    format!("## What your code must do for each setting\n\n{list}\n")
 }
 
 fn group<'a>(models: &'a [ModelFile], path: &str) -> Vec<&'a ModelFile> {

@@ -9,8 +9,8 @@ use super::cell::wrapped;
 pub(super) fn paragraphs(model: &str) -> String {
     let paragraph = |row: &str| match row.split(',').collect::<Vec<_>>()[..] {
         [name, variant, property, repair, server] if name == model => Some(format!(
-            "[**Reproduced**](../docs/internals/replay.md) on {server}: `{property}` in `{variant}`. \
-             With `{repair}`, the same schedule is refused.\n\n"
+            "[**Reproduced**](../docs/internals/replay.md) on {server}: `{property}` in \
+             `{variant}`. With `{repair}`, the same steps no longer cause the violation.\n\n"
         )),
         _ => None,
     };
@@ -34,11 +34,13 @@ fn confirmation(model: &str, row: &str) -> Option<String> {
     };
     let claim = match (variant, repair) {
         ("", _) => format!(
-            "as in `{repair}`, the fence prevents the `{property}` that a program without it suffers."
+            "as in `{repair}`, fencing prevents the `{property}` that happens to a program \
+             without fencing."
         ),
         (_, "") => format!("`{property}` in `{variant}`."),
         _ => format!(
-            "`{property}` in `{variant}`. Used as in `{repair}`, it withstands the same fault."
+            "`{property}` in `{variant}`. If it is used as in `{repair}`, the same fault does not \
+             cause the violation."
         ),
     };
     let link = "../docs/results/libraries.md#the-catalogue-on-real-code";

@@ -115,7 +115,7 @@ fn repair(broken: &[&CheckResult]) -> Vec<String> {
     let missing = fix::is_missing(first).then(|| {
         let name = name(first);
         format!(
-            "A short search found no fix for {name}; `--variant {}` searches further.",
+            "A short search found no fix for {name}; use `--variant {}` to search further.",
             for_a_shell(&name)
         )
     });

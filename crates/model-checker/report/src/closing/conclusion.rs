@@ -107,7 +107,7 @@ fn lock(check: &CheckResult) -> Option<Clause> {
     };
     Some(
         if exclusion.vacuity().is_some() || !rows.iter().all(excludes) {
-            Clause::bad("whether the lock works is not decided")
+            Clause::bad("it is not known whether the lock works")
         } else if is_complete {
             Clause::good("the lock works")
         } else {
@@ -134,7 +134,7 @@ fn data(check: &CheckResult) -> Option<Clause> {
         }
         // A sentence of its own names each tolerated harm.
         DataClaim::Tolerated => None,
-        DataClaim::Undecided => Some(Clause::bad("whether the data is safe is not decided")),
+        DataClaim::Undecided => Some(Clause::bad("it is not known whether the data is safe")),
         DataClaim::PartlySafe | DataClaim::NoKnownHarm => Some(Clause::good(claim())),
         DataClaim::Safe => Some(Clause::good(format!("the data is safe: {}", claim()))),
     }

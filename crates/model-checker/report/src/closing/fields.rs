@@ -84,7 +84,8 @@ fn nothing_to_compare(check: &CheckResult) -> Option<String> {
     Some(
         match rows.find(|it| it.verdict.counterexample().is_some()) {
             Some(row) => format!(
-                "Nothing is replayed in variant {variant}; --property {} replays the schedule of that property.",
+                "Nothing is replayed in variant {variant}. To replay a counterexample there, add \
+                 --property {}.",
                 row.id
             ),
             None => format!("There is no counterexample to replay in variant {variant}."),
@@ -107,10 +108,10 @@ pub(crate) fn scope(check: &CheckResult, verbose: bool) -> Vec<String> {
                 "The search found a violation, but {limit} stopped it before it could build the counterexample."
             ));
         }
-        scope.push(format!("Other properties may fail too, beyond {limit}."));
+        scope.push(format!("Other properties may fail too, because {limit} stopped the search."));
     } else if check.properties().any(PropertyResult::is_skipped) {
         scope
-            .push("The properties marked unknown may fail too; --verbose decides them.".to_owned());
+            .push("The properties marked unknown may fail too; use --verbose to check them.".to_owned());
     }
     if check.plan.asked_by_name && check.conclusion() == Conclusion::Holds {
         let names = Vec::from_iter(check.properties().map(PropertyResult::name));

@@ -88,11 +88,13 @@ pub(crate) fn why_required(check: &CheckResult) -> impl Iterator<Item = String> 
     failures.filter_map(|row| {
         let reason = match row.id.built_in()? {
             Property::BeliefOverlap if model.lacks_shared_data() => {
-                "The checks of the data do not show that two holders are harmless: no two holders write the same \
-                 value or do the same job. If they are harmless"
+                "The checks of the data cannot show that it is harmless if two clients hold the \
+                 lock, because no two holders in this model write the same value or do the same \
+                 job. If you know that it is harmless"
             }
             Property::UnlockedWrite => {
-                "The store accepts a blind write without a grant while another client has the lock. If that is harmless"
+                "The store accepts a blind write (a write that does not depend on a read) from a \
+                 client without the lock, while another client holds the lock. If that is harmless"
             }
             _ => return None,
         };

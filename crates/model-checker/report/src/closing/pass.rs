@@ -143,7 +143,7 @@ fn in_words(row: &PropertyResult) -> String {
         Some(Property::StaleRead) => "reads can still be stale".to_owned(),
         Some(Property::DuplicateEffect) => "effects can still happen twice".to_owned(),
         Some(Property::StaleDecision) => "a holder can still act on a stale read".to_owned(),
-        Some(Property::FalseRejection) => "a valid holder's write can be refused".to_owned(),
+        Some(Property::FalseRejection) => "a valid holder's write can be rejected".to_owned(),
         Some(Property::WorkDone) => "the work can stop forever".to_owned(),
         _ => format!("`{}` is tolerated", row.id),
     }

@@ -294,7 +294,7 @@ fn fixes(variants: &[&CheckResult]) -> Vec<String> {
             return fix::missing(first);
         }
         items.push(format!(
-            "{names}: none found in a short search; --variant searches further."
+            "{names}: a short search did not find a fix; use --variant to search further."
         ));
         items.extend(fix::usual_repair(first).filter(|_| groups.is_empty()));
     }

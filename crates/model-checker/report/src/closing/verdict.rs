@@ -101,11 +101,13 @@ pub(crate) fn way_out_of_vacuity(check: &CheckResult) -> Option<String> {
     let repair = if row.model().program.clients.len() == 1 {
         "The model has only one client: add `copies = 2`, or use `--clients 2`."
     } else {
-        "Correct the model, or enable the fault that its code waits for; --verbose shows the code that never runs."
+        "Correct the model, or enable the fault that its code waits for. --verbose shows the code \
+         that never runs."
     };
     let word = row.word_to_expect()?;
     (check.conclusion() == Conclusion::Unknown).then(|| {
-        format!("{repair} If a vacuous proof is intended, expect \"{word}\" in a variant, as --save-expect does.")
+        format!("{repair} The proof is vacuous: it holds only because the situation never occurs. If \
+             that is intended, write \"{word}\" in a variant's `expect`, as --save-expect does.")
     })
 }
 

@@ -21,8 +21,9 @@ pub(crate) fn message(warning: Warning<'_>) -> String {
         Warning::Code(it) => it.message.clone(),
 
         Warning::LoneRefusal(row) => format!(
-            "false-rejection also happens to one client alone, without a fault, so the design refuses \
-             its own write; `--property false-rejection{}` shows it",
+            "false-rejection also happens with only one client and without any fault, so the \
+             design rejects a write that it should accept; `--property false-rejection{}` shows \
+             how",
             String::from_iter(
                 row.plan
                     .overrides
@@ -80,7 +81,7 @@ fn count(results: Results<'_>) -> usize {
 /// Words the result of checks that fail only because of `--deny-warnings`.
 pub(crate) fn denied(results: Results<'_>) -> String {
     format!(
-        "--deny-warnings fails on {}.",
+        "The check fails because of --deny-warnings and {}.",
         counted(count(results), "warning")
     )
 }

@@ -5,7 +5,7 @@
 //! model states what a client intends. A *symptom* is a known defect of a design that the trace shows.
 
 use fencepost_check::PropertyResult;
-use fencepost_loader::Model;
+use fencepost_loader::{Model, ModelFile};
 use fencepost_output::terminal::wrapped;
 use fencepost_semantics::property::CheckId;
 use fencepost_trace::Trace;
@@ -79,13 +79,18 @@ pub fn cause(row: &PropertyResult) -> Option<String> {
     Some(of_row(row, &row.trace()?).cause)
 }
 
-/// Like [`cause`], and defines the variable of the built-in store if the cause quotes it. The user has not written that store.
+/// Like [`cause`], and defines the variables of the built-in store and lock service that the cause quotes. The user has not written
+/// that code.
 pub(crate) fn cause_with_terms(row: &PropertyResult) -> Option<String> {
     let explanation = of_row(row, &row.trace()?);
-    if explanation.quoted_names.contains("bar") && row.plan.model.fencing().is_some() {
-        return Some(explanation.cause + " `bar` is the highest token that the store has seen.");
+    let (mut cause, quoted) = (explanation.cause, explanation.quoted_names);
+    if quoted.contains("bar") && row.plan.model.fencing().is_some() {
+        cause += " `bar` is the highest token that the store has seen.";
     }
-    Some(explanation.cause)
+    if quoted.contains("last") && row.plan.file.as_deref().is_some_and(ModelFile::is_short) {
+        cause += " `last` is the latest token that a lock server has given out.";
+    }
+    Some(cause)
 }
 
 /// The part of the cause that says what happens to the lock, if there is one.

@@ -27,7 +27,7 @@ pub fn links(paths: &[(&str, &Counterexample)], options: &ReportOptions) -> Stri
 #[must_use]
 pub fn start(options: &ReportOptions) -> String {
     let address = address::stateright_start(options.invocation.explorer);
-    format!("Open {address} in a browser. Ctrl-C ends it.\n")
+    format!("Open {address} in a browser. Press Ctrl-C to stop.\n")
 }
 
 pub(crate) fn link_list(paths: &[(&str, [String; 2])], options: &ReportOptions) -> String {

@@ -124,8 +124,8 @@ pub(crate) fn document(
     Ok(serde_json::to_string_pretty(&report)? + "\n")
 }
 
-pub(crate) const CAVEAT: &str = "This is one schedule. Its violations are real, but their absence proves \
-                      nothing about other schedules. To explore them all:";
+pub(crate) const CAVEAT: &str = "This is only one execution. Its violations are real, but other executions can have \
+     violations that it does not show. To explore all executions:";
 
 /// Adds the model's fencing rule as an override. Without any override, `check` would run all variants of the model.
 fn with_fencing(mut overrides: Vec<Override>, execution: &Execution) -> Vec<Override> {

@@ -9,11 +9,12 @@ pub(crate) fn blind_values(check: &CheckResult) -> Option<String> {
         let name = &check.plan.model.program.data[write.values[0]].name;
         let (field, _index) = name.split_once('[').unwrap_or((name, ""));
         format!(
-            "The accepted stale-overwrite {} hit {}, which is written blind{}, so lost-update does not check it.",
+            "The accepted stale-overwrite {} affect {}, which is written without being read \
+             first{}, so lost-update does not check that value.",
             if write.is_certain { "can" } else { "may" },
             quoted(field),
             if write.is_unconditional {
-                " and never refused"
+                " and whose writes are never rejected"
             } else {
                 ""
             }

@@ -11,20 +11,24 @@ pub(crate) fn of_finding(row: &PropertyResult) -> Option<&'static str> {
 pub fn advice(property: Property, fencing: Fencing) -> Option<&'static str> {
     match (property, fencing) {
         (Property::LostUpdate, Fencing::On | Fencing::Strict) => Some(
-            "A rule that checks only writes does not promise more: the older holder's write passes as \
-             long as the newer one has not written. `--fencing reads` checks reads too.",
+            "A store that checks only the tokens of writes cannot prevent this: it accepts the \
+             old holder's write as long as the new holder has not written yet. `--fencing reads` \
+             checks the tokens of reads too.",
         ),
         (Property::StaleOverwrite, Fencing::Cas) => Some(
-            "Comparing versions does not promise an order of grants. An older holder that read after \
-             the newer one's write loses nothing on this one object, but a critical section over \
-             several objects would be broken.",
+            "Comparing versions does not guarantee that holders write in the order in which they \
+             got the lock. If an old holder reads after the new holder's write, no update of this \
+             one object is lost. But a critical section that changes several objects would not be \
+             protected.",
         ),
         (Property::FalseRejection, Fencing::Cas) => Some(
-            "Comparing versions does not promise that the holder's write succeeds: somebody else's \
-             write came between its read and its write. The holder has to read again and retry.",
+            "Comparing versions does not guarantee that the holder's write succeeds. Here, \
+             another client wrote between the holder's read and its write, so the holder has to \
+             read again and retry.",
         ),
         (Property::BeliefOverlap | Property::UnlockedWrite, _) => Some(
-            "No lease stops a paused client. The other properties show whether that harms the data.",
+            "A lease cannot stop a client that was paused from continuing its work. The other \
+             properties show whether that damages the data.",
         ),
         _ => None,
     }

@@ -23,7 +23,8 @@ use indexmap::IndexSet;
 use crate::hints::evidence::{annotation, statement, witness};
 use crate::hints::threads;
 
-const WAKEUP: &str = ". If a notice only wakes a thread, let an `on notice` handler set a variable, and `wait until` it is set";
+const WAKEUP: &str = ". If a notification only wakes a thread, set a variable in an `on notice` handler, and let \
+     the thread `wait until` the variable is set";
 
 /// Explains which safeguard of the checker prevents a proof, and names the line to change if that line is known.
 pub fn obstacle(row: &PropertyResult) -> Option<String> {
@@ -41,7 +42,8 @@ pub fn obstacle(row: &PropertyResult) -> Option<String> {
         }),
         Undecided::Cutoff(Cutoff::MissingUnder) => program.writes_without_under().first().map(|&(code, pc, lock)| {
             format!(
-                "a thread writes under no grant although its node has had one; add `{}` where it decides to write, before {}",
+                "a thread's write does not belong to any grant, although its node has had the \
+                 lock; add `{}` where the thread decides to write, before {}",
                 annotation("under", program, lock),
                 statement(model, code, pc)
             )
@@ -128,8 +130,9 @@ fn shared_hold(model: &Model, trace: &Trace, property: CheckId) -> Option<String
     let nests = site(program, Cutoff::Nesting).map(describe);
     let nests = nests.map(|(want, under)| {
         format!(
-            "A `want` and `hold` by a holder nest, and need a `drop` of their own. \
-             If {want} only acquires the lock again, add `{under}` after it"
+            "If a client already holds the lock, another `want` and `hold` start a nested \
+             critical section, which needs its own `drop`. If {want} only acquires the same lock \
+             again, add `{under}` after it"
         )
     });
     let mut contenders = program.annotations.contenders.iter();
@@ -142,8 +145,9 @@ fn shared_hold(model: &Model, trace: &Trace, property: CheckId) -> Option<String
         });
     let shares = want.map(describe).map(|(want, under)| {
         format!(
-            "Each thread with a {want} holds the lock for itself. \
-             If threads share one hold on purpose, add `{under}` where a thread joins it, such as directly after its `want`"
+            "Each thread with a {want} counts as a separate holder of the lock. If the threads \
+             are meant to share the lock, add `{under}` where a thread starts to use it, for \
+             example directly after its `want`"
         )
     });
     Some(Vec::from_iter(nests.into_iter().chain(shares)).join(". "))
@@ -151,7 +155,8 @@ fn shared_hold(model: &Model, trace: &Trace, property: CheckId) -> Option<String
 
 /// Gives the advice that belongs to the kind of the violation's witness.
 fn of_witness(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
-    const NO_WORK: &str = "If there is rightly nothing left to write, end the client with `stop`, or accept `work-done`";
+    const NO_WORK: &str = "If it is correct that nothing is left to write, end the client with `stop`, or accept \
+         `work-done`";
     let program = &model.program;
     if matches!(
         property.built_in(),
@@ -177,7 +182,7 @@ fn of_witness(model: &Model, trace: &Trace, property: CheckId) -> Option<String>
         .flat_map(|it| &it.seen);
     match witness(program, trace, property)? {
         Witness::LeakedMinorities(_) => Some(
-            "Release at all servers after a failed attempt too, or let the leases expire"
+            "Release the lock on all servers after a failed attempt too, or let the leases expire"
                 .to_owned(),
         ),
         Witness::FailingLeader(_) => Some(NO_WORK.to_owned()),
@@ -194,7 +199,8 @@ fn of_witness(model: &Model, trace: &Trace, property: CheckId) -> Option<String>
         {
             let (code, pc, _) = program.unnamed_mark()?;
             Some(format!(
-                "A mark is for one lock. If the holder may keep several at {}, name each, as in `{}`",
+                "Each `indefinitely` applies to only one lock. If the holder may keep several \
+                 locks at {}, name each lock, as in `{}`",
                 statement(model, code, pc),
                 annotation("indefinitely", program, it.holders[0].lock)
             ))

@@ -39,12 +39,12 @@ pub(crate) fn sentences(check: &CheckResult, only: Option<PropertyId>) -> Vec<St
     let first = failing.min_by_key(|id| *id == Property::FalseRejection.into());
     sentences.extend(first.map(|id| format!("{id} still fails the check.")));
     if fix.effect.has_unsafe_row {
-        sentences.push("But the table does not call it safe in every row.".to_owned());
+        sentences.push("But with this fix, not every row of the table is safe.".to_owned());
     }
     // Another rule of the store can protect the data, but leaves the tokens as they are.
     if first == Some(Property::TokenOrder.into()) {
         let repair = repair::of_symptoms("token-order", &[Symptom::UnorderedTokens]);
-        sentences.push(format!("Its usual repair (not checked): {repair}"));
+        sentences.push(format!("The usual fix for it (not checked): {repair}"));
     }
     sentences
 }
@@ -54,7 +54,7 @@ pub(crate) fn unfinished(check: &CheckResult, only: Option<PropertyId>) -> Optio
     let applies = only.is_none_or(|id| check.advice.fix.violated.contains(&id));
     let arguments = applies.then(|| unchecked(check))??.arguments();
     Some(format!(
-        "Not checked within the limits: whether `{arguments}` helps."
+        "A limit stopped the check of whether `{arguments}` helps."
     ))
 }
 
@@ -106,16 +106,17 @@ pub(crate) fn missing(check: &CheckResult) -> Vec<String> {
     }
     let mut variants = plan.file.as_deref().into_iter().flat_map(|it| &it.variants);
     let reason = if advice.unchecked.is_some() {
-        "the search for one did not finish"
+        "the search for a fix did not finish"
     } else if plan.model.storage.is_some() {
-        "no rule of this storage helps"
+        "no `--fencing` rule of this storage helps"
     } else if !is_built_in(&plan.origin)
         && plan
             .described()
             .iter()
             .any(|known| !known.choices.is_empty())
     {
-        "no single flag or choice helps, nor do the settings of a similar variant"
+        "it does not help to change a single flag or choice, or to use the settings of a similar \
+         variant"
     } else if variants.any(|it| Some(&it.name) != plan.variant.as_ref()) {
         "the search tries only the settings of the model's most similar variants"
     } else {
@@ -131,7 +132,7 @@ pub(crate) fn usual_repair(check: &CheckResult) -> Option<String> {
     let worst = outcome::worst_row(check).filter(|row| violated.contains(&row.id));
     let row = worst.or_else(|| check.properties.get(violated.first()?))?;
     let repair = repair::of_symptoms(row.name(), &explanation::symptoms(row));
-    (!repair.is_empty()).then(|| format!("The usual repair for {} (not checked): {repair}", row.id))
+    (!repair.is_empty()).then(|| format!("The usual fix for {} (not checked): {repair}", row.id))
 }
 
 /// The commands that may lead to a fix of all violations of the check, or of the violation of the property `only`.
@@ -183,7 +184,7 @@ pub(crate) fn of_tolerated(check: &CheckResult, tolerated: &[PropertyId]) -> Opt
 
 fn how(fix: &CheckedFix) -> &'static str {
     if fix.candidate.is_hypothetical {
-        "checked, but in no release"
+        "checked, but no release has it"
     } else {
         "checked"
     }
@@ -260,11 +261,11 @@ fn checked(fix: &CheckedFix, explained: Option<&CheckResult>) -> String {
     };
     text += match fix.with_pause {
         Some(Assessment::Holds) if effect.proved.contains(&Property::LostUpdate.into()) => {
-            " One pause loses no update either."
+            " With one pause added, no update is lost either."
         }
-        Some(Assessment::Holds) => " One pause causes no violation either.",
+        Some(Assessment::Holds) => " With one pause added, there is no violation either.",
         Some(_) => " But one pause still causes a violation.",
-        None if candidate.plan.lacks_pauses() => " Not checked with pauses.",
+        None if candidate.plan.lacks_pauses() => " This fix was not checked with pauses.",
         None => "",
     };
     for (label, properties) in [

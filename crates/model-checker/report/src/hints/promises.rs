@@ -22,9 +22,10 @@ pub(crate) fn advice(model: &Model, trace: &Trace, witness: &Witness) -> Option<
     let (_, text) = source_line(model, code, pc);
     let length = text.split_once(" for ").map_or("ttl", |it| it.1.trim());
     Some(format!(
-        "{} promises the whole lease in true time, but the server's clock ran fast or jumped ahead, and ended it early. \
-         If clients rely on less, add `promised {length} - allowance` to that line, \
-         with an allowance for all that the clock can gain during a lease",
+        "{} promises the lock for the full length of the lease in real time, but the server's \
+         clock ran fast or jumped ahead, so the lease ended early. If clients rely on only a part \
+         of the lease, add `promised {length} - allowance` to that line, where the allowance is \
+         the most that the clock can gain during a lease",
         statement(model, code, pc)
     ))
 }

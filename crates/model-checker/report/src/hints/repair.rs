@@ -26,53 +26,57 @@ const fn repair(
 
 const OVERLAPS: &[&str] = &["grant-overlap", "double-grant"];
 
-const ONE_ORDER: &str = "Let all clients take their locks in one order, such as that of the keys.";
+const ONE_ORDER: &str = "Make all clients take their locks in the same order, for example sorted by key.";
 
 const REPAIRS: &[Repair] = &[
     repair(
         &["grant-overlap"],
         Some(Symptom::ReplacedLease),
-        "Grant only a free lock, in one atomic step.",
+        "Check that the lock is free and grant it in one atomic step.",
     ),
     repair(
         &["double-grant"],
         Some(Symptom::DisjointQuorums),
-        "Use quorums that intersect, also across a failover.",
+        "Make sure that any two quorums have a server in common, even after a failover.",
     ),
     repair(
         OVERLAPS,
         Some(Symptom::ForgottenGrant),
-        "Keep grants on disk.",
+        "Store the grants on disk, so that they survive a restart.",
     ),
     repair(
         OVERLAPS,
         Some(Symptom::ForgottenLease),
-        "Or grant nothing for one lease after a restart.",
+        "Or, after a restart, do not grant the lock until the length of one lease has passed.",
     ),
     repair(
         OVERLAPS,
         Some(Symptom::EarlyExpiry),
-        "Allow for a wrong clock by promising less than the server keeps: `owner = caller for ttl promised ttl - allowance`.",
+        "To allow for a wrong clock, promise the client a shorter lease than the server keeps: \
+         `owner = caller for ttl promised ttl - allowance`.",
     ),
     repair(
         &["foreign-release"],
         Some(Symptom::ForeignRelease),
-        "Compare the owner and release in one atomic request, with a new owner value for each acquisition.",
+        "Compare the owner and release the lock in one atomic request, and use a new owner value \
+         for each acquisition.",
     ),
     repair(
         &["belief-overlap"],
         Some(Symptom::LongHold),
-        "Stop the holder before its lease ends, counted from when it sent the request.",
+        "Make the holder stop its work before its lease ends. Count the lease from the time at \
+         which the holder sent its request.",
     ),
     repair(
         &["belief-overlap"],
         Some(Symptom::LongPause),
-        "No lease survives a long pause, so fence the data.",
+        "Any lease can expire during a long pause, so protect the data with fencing.",
     ),
     repair(
         &["belief-without-end"],
         Some(Symptom::EndlessHold),
-        "Stop the holder once a lease has passed without a confirmed renewal.",
+        "Make the holder stop its work if no renewal has been confirmed for the length of one \
+         lease.",
     ),
     repair(
         &[
@@ -82,12 +86,13 @@ const REPAIRS: &[Repair] = &[
             "unlocked-write",
         ],
         Some(Symptom::EarlyRelease),
-        "Release the lock only after the write has been answered.",
+        "Release the lock only after the response to the write has arrived.",
     ),
     repair(
         &["stale-overwrite"],
         Some(Symptom::UncheckedWrite),
-        "Send a fencing token with each write, and let the store refuse a token below the highest that it has seen.",
+        "Send a fencing token with each write, and let the store reject a token below the highest \
+         that it has seen.",
     ),
     repair(
         &["lost-update"],
@@ -102,17 +107,20 @@ const REPAIRS: &[Repair] = &[
     repair(
         &["token-order", "stale-overwrite", "lost-update"],
         Some(Symptom::UnorderedTokens),
-        "Use one source of tokens: a durable counter, raised in the same atomic step as the grant.",
+        "Take all tokens from one durable counter, and increment it in the same atomic step as \
+         the grant.",
     ),
     repair(
         &["stale-read"],
         None,
-        "Read through the store with a token, or serve a copy only while its lease certainly runs.",
+        "Read from the store with a fencing token, or serve a cached copy only while its lease is \
+         certain to be valid.",
     ),
     repair(
         &["duplicate-effect"],
         Some(Symptom::UncheckedEffect),
-        "Give the effect an idempotency key, or commit it together with its record. No lock can do this alone.",
+        "Give the effect an idempotency key, or commit it in the same transaction as its \
+         deduplication record. A lock alone cannot prevent a repeated effect.",
     ),
     repair(
         &["stale-decision"],
@@ -127,12 +135,14 @@ const REPAIRS: &[Repair] = &[
     repair(
         &["false-rejection"],
         None,
-        "Accept a token equal to the highest, and make tokens rise with each grant. After a failed compare-and-set, read again and retry.",
+        "Make the store accept a token that is equal to the highest token that it has seen, and \
+         give each grant a higher token. After a failed compare-and-set, read again and retry.",
     ),
     repair(
         &["lost-update", "unlocked-write"],
         Some(Symptom::NoGrant),
-        "Write a value only after its lock has been granted. If the request is refused or fails, skip the work.",
+        "Write a value only after its lock has been granted. If the request for the lock is \
+         rejected or fails, skip the work.",
     ),
     repair(
         &["unlocked-write"],
@@ -142,7 +152,7 @@ const REPAIRS: &[Repair] = &[
     repair(
         &["leaked-lock"],
         Some(Symptom::EndlessRenewal),
-        "Stop renewing when the hold ends or an acquisition fails.",
+        "Stop renewing the lease when the critical section ends or an acquisition fails.",
     ),
     repair(
         &["stuck-lock", "leaked-lock", "work-done"],
@@ -157,7 +167,8 @@ const REPAIRS: &[Repair] = &[
     repair(
         &["stuck-lock"],
         None,
-        "Let dead waiters' places expire, and check the lock again after subscribing.",
+        "Let the queue entry of a crashed waiter expire, and check the lock again after \
+         subscribing to its notifications.",
     ),
     repair(
         &["work-done"],
@@ -167,12 +178,13 @@ const REPAIRS: &[Repair] = &[
     repair(
         &["starvation"],
         Some(Symptom::Polling),
-        "Queue the waiters, and grant the lock in their order.",
+        "Put the waiting clients in a queue, and grant the lock in the order of that queue.",
     ),
     repair(
         &["assertions"],
         None,
-        "The counterexample gives the condition's values and who wrote them. Correct that code, or the assertion.",
+        "The counterexample shows the values in the condition, and the code that wrote them. \
+         Correct that code, or correct the assertion.",
     ),
 ];
 

@@ -20,7 +20,8 @@ pub(crate) fn advice(model: &Model, trace: &Trace, witness: &Witness) -> Option<
         Witness::Diverged(data, [missed, _]) => {
             split_write(model, trace, *data, missed).or_else(|| {
                 Some(
-                    "If the servers keep unrelated data, make each a service of its own".to_owned(),
+                    "If the servers store unrelated data, declare each server as a separate \
+                     service".to_owned(),
                 )
             })
         }
@@ -74,8 +75,9 @@ fn split_write(model: &Model, trace: &Trace, data: DataId, missed: &Action) -> O
         ));
     }
     Some(format!(
-        "{} counts as a new write. If it only copies the previous one to another replica, make one call \
-         `to all`, or pass the same snapshot to one operation that writes `from` it",
+        "{} counts as a new write. If it only copies the previous write to another replica, make \
+         one call `to all`, or pass the same snapshot to one operation that writes `from` that \
+         snapshot",
         statement(model, code, pc)
     ))
 }
@@ -100,8 +102,9 @@ fn redirection(model: &Model, trace: &Trace, data: DataId, write: &Action) -> Op
             )
     })?;
     Some(format!(
-        "One server's refusal counts even if another accepts the write. If {} only sends the client to another server, \
-         write `return redirected` there and `return stored` after the write, or leave `false-rejection` out of `require`",
+        "A rejection by one server counts even if another server accepts the write. If {} only \
+         sends the client to another server, write `return redirected` there and `return stored` \
+         after the write, or leave `false-rejection` out of `require`",
         statement(model, code, pc)
     ))
 }

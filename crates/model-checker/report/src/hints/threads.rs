@@ -8,8 +8,9 @@ use fencepost_oracle::{Claim, Witness};
 
 use crate::hints::evidence::annotation;
 
-const HANDLER: &str = "A handler can run after the lock is released or lost. Let it test that before its `under`, or keep \
-                       the lock until it has run. If it does no work under the lock, remove its `under`";
+const HANDLER: &str = "A handler can run after the lock is released or lost. Make the handler check that the lock \
+     is still held before its `under`, or keep the lock until the handler has run. If the handler \
+     does no work under the lock, remove its `under`";
 
 /// For a counterexample with a thread at work. Has no full stop.
 pub(crate) fn advice(model: &Model, witness: &Witness) -> Option<String> {
@@ -28,7 +29,8 @@ fn worker(model: &Model, witness: &Witness) -> Option<(CodeId, Claim)> {
 fn remedy(model: &Model, code: CodeId, claim: &Claim) -> Option<String> {
     let (thread, program) = (Declaration::of(model, code)?, &model.program);
     let mut text = format!(
-        "Stop {} or wait for it before the lock is released or lost. If its work is over by then, put its own `{}` where the work ends",
+        "Stop {}, or wait for it to end, before the lock is released or lost. If the thread has \
+         already finished its work by then, put `{}` in the thread where that work ends",
         located(model, &thread),
         annotation("drop", program, claim.lock)
     );
@@ -41,7 +43,7 @@ fn remedy(model: &Model, code: CodeId, claim: &Claim) -> Option<String> {
     } else {
         "renews, watches or cleans up"
     };
-    text += &format!(". If it only {harmless}, write `{}`", thread.as_background);
+    text += &format!(". If the thread only {harmless}, write `{}`", thread.as_background);
     Some(text)
 }
 

@@ -191,7 +191,7 @@ fn writes(case: &Replayed<'_>) -> String {
                 .map_or("none".to_string(), |token| token.to_string());
             let marks = marks(case, write.violated);
             let answer = match write.refused {
-                Some(why) => format!("refused: {why}"),
+                Some(why) => format!("rejected: {why}"),
                 None => "accepted".to_string(),
             };
             format!(
@@ -213,13 +213,13 @@ fn writes(case: &Replayed<'_>) -> String {
         "Client",
         "Token",
         "Its lease at that instant",
-        "What it had read",
-        "What it wrote",
-        "What was there",
-        "Answer",
+        "Value that it had read",
+        "Value that it wrote",
+        "Previous value",
+        "Response",
     ];
     format!(
-        "<h3>Writes: who, when, under which token</h3>\n{hint}{}",
+        "<h3>Writes, with their clients and tokens</h3>\n{hint}{}",
         table(&titles, &rows)
     )
 }
@@ -249,7 +249,8 @@ fn leases(case: &Replayed<'_>) -> String {
         table(&titles, &rows)
     };
     format!(
-        "<h3>Leases granted, as half-open intervals</h3>\n{list}<p><strong>{}</strong></p>\n",
+        "<h3>Leases granted (an interval includes its start, but not its \
+         end)</h3>\n{list}<p><strong>{}</strong></p>\n",
         markup(audit::verdict(&case.trace))
     )
 }

@@ -7,7 +7,8 @@ use super::page::fill;
 
 const STYLE: &str = concat!(include_str!("base.css"), include_str!("diagram.css"));
 
-const HINT: &str = "<p class=\"hint\">In each drawing, time runs down. The <a href=\"#report\">report</a> has all verdicts and what they assume.</p>";
+const HINT: &str = "<p class=\"hint\">In each drawing, time runs downwards. The <a href=\"#report\">report</a> \
+     has all verdicts and what they assume.</p>";
 
 /// A finding with its heading and diagram.
 pub fn section(title: &str, steps: &[Step]) -> String {

@@ -52,7 +52,7 @@ impl<'a> Moves<'a> {
             );
             if let Some(from) = trace.loop_from.filter(|_| it.end == end) {
                 let cycle = numbered(from..end);
-                title += &format!("; repeating {cycle} for ever violates {name}");
+                title += &format!("; repeating {cycle} forever violates {name}");
             }
             let details = trace.details(it.end - 1, &case.row.model().sources).rows();
             Move { title, details }

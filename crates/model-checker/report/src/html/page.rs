@@ -126,10 +126,13 @@ fn terms(Results { models, jobs, .. }: Results<'_>) -> String {
         html += include_str!("job_terms.html");
     }
     if !models.iter().all(is_timed) {
-        html += "<dt>tick</dt><dd>The unit of true time, which no client can see. A running client takes one step per tick.</dd>";
+        html += "<dt>tick</dt><dd>The model's unit of time. Clients cannot read this true time, but \
+             only their own clocks. A client that is not paused normally takes one step per \
+             tick.</dd>";
     }
     if models.iter().any(is_timed) {
-        html += "<dt>×N</dt><dd>N similar steps, shown with the values of the last.</dd>";
+        html += "<dt>×N</dt><dd>N similar steps in one row. The row shows the values of the last \
+             step.</dd>";
     }
     if !models.is_empty() {
         html += include_str!("model_terms.html");

@@ -81,7 +81,8 @@ impl Verdict {
             Verdict::BrokenWhileNothingFails => "broken even while nothing fails".to_owned(),
             Verdict::NotSafe => "not safe".to_owned(),
             Verdict::LockTooShort => {
-                "safe only while nothing fails, and your lock fails at these durations".to_owned()
+                "safe only while nothing fails, and with these durations your lock can be lost \
+                 without any fault".to_owned()
             }
             Verdict::SafeOnlyWhileNothingFails => {
                 format!("safe only while nothing fails{exception}")
@@ -288,13 +289,14 @@ fn gap(check: &JobCheck, all: &[JobVerdict<'_>]) -> Option<String> {
     ))
     .filter(|names| !names.is_empty())?;
     let covered = match check.assessment.covered_workers {
-        0 => "No number of workers was covered.".to_owned(),
-        count => format!("It has covered up to {}.", counted(count, "worker")),
+        0 => "The search did not finish for any number of workers.".to_owned(),
+        count => format!("The search finished for up to {}.", counted(count, "worker")),
     };
     Some(match check.assessment.cut_off {
         None if !check.failures().is_empty() => format!("Use --property to check {open} too."),
         None => format!(
-            "The search for {open} was CUT OFF, because the workers have too many serial orders. {covered} Check fewer jobs or workers."
+            "The search for {open} was CUT OFF, because there are too many orders in which the \
+             workers could run one after another. {covered} Check fewer jobs or workers."
         ),
         Some(limit @ Limit::States(_)) => format!(
             "The search for {open} was CUT OFF by {limit}. {covered} Raise --max-states, or check fewer jobs or workers."

@@ -15,38 +15,52 @@ use super::lines::Lines;
 /// Tells the user what to change for an edit. The conditions under which the change works are in the field `Needs`.
 fn instruction(edit: Edit) -> &'static str {
     match edit {
-        Edit::AddKey => "Send an idempotency key.",
+        Edit::AddKey => "Send an idempotency key with the call (`with key`).",
         Edit::AllowRepeat => "Accept that the call can be repeated.",
         Edit::AllowLoss => "Accept that the call can be lost.",
-        Edit::AddVersion => "Write only if the row is unchanged since your read.",
-        Edit::AddToken => "Send the lock's fencing token with the write.",
-        Edit::AddReadToken => "Let each read store the lock's token too.",
-        Edit::JoinReads => "Read in the transaction of the change.",
-        Edit::LockInDatabase => "Take the lock in the database that has the rows.",
+        Edit::AddVersion => "Write only if the row's version column has not changed since your read (`if \
+             unchanged`).",
+        Edit::AddToken => "Send the lock's fencing token with the write (`with token`).",
+        Edit::AddReadToken => "Make each read store the lock's fencing token in the row too.",
+        Edit::JoinReads => "Read in the same transaction as the change (`and`).",
+        Edit::LockInDatabase => "Take the lock in the database that has the rows, for example as an advisory lock.",
         Edit::WaitForLock => {
             "Wait for the lock, or have the message delivered again. The lock must expire after a crash."
         }
-        Edit::ExtendLock => "Lock before you read, and commit before you unlock.",
-        Edit::Outbox => "Commit the calls as a row of an outbox, and make them in a second job.",
+        Edit::ExtendLock => "Take the lock before you read, and commit before you unlock.",
+        Edit::Outbox => "Insert a row for the calls into an outbox table, in the transaction of your change. \
+             A second job selects the unsent rows, makes the calls, and marks each row as sent \
+             (`mark done`).",
         Edit::OutboxBeforeCall => {
-            "Commit first, with the calls as a row of an outbox, and make them in a second job. If you store a call's response, let that job store it with `claim`, in place of `mark done`."
+            "Commit first, and insert a row for the calls into an outbox table in that \
+             transaction. A second job selects the unsent rows, makes the calls, and marks each \
+             row as sent (`mark done`). If you store a call's response, the second job must store \
+             it with `claim` (an insert of the row's id under a unique key) instead of `mark \
+             done`."
         }
         Edit::FinishLast => {
-            "Mark the work as done only after the steps outside the database, if these steps do not rely on that change."
+            "Do the steps outside the database first, if they do not rely on the commit. Only \
+             then store the deduplication record, or mark the row as finished. (`read pending` is \
+             a SELECT of the rows that are not finished.)"
         }
-        Edit::CallLast => "Make the call only after the commit, if no change needs its response.",
-        Edit::JoinWrites => "Commit the changes in one transaction.",
-        Edit::ClaimWithWrite => "Record the work in the transaction of its change.",
-        Edit::RecordLast => "Record the work only after its last step.",
-        Edit::ClaimFirst => "Record the work before its first step.",
-        Edit::SortKeys => "Take the keys in one order in every job, such as sorted by id.",
-        Edit::MoveUnderLock => "Hold the lock around these steps too, with the same key.",
-        Edit::ReadPrimary => "Read from the primary.",
+        Edit::CallLast => "Make the call only after the commit. This is possible if no change needs the call's \
+             response.",
+        Edit::JoinWrites => "Commit the changes in one transaction (`and`).",
+        Edit::ClaimWithWrite => "Insert a deduplication record (`claim`: a row with the work's id as its unique key) \
+             in the same transaction as the change.",
+        Edit::RecordLast => "Insert the deduplication record (`mark done`: a row with the work's id) only after \
+             the last change or call.",
+        Edit::ClaimFirst => "Insert a deduplication record (`claim`: a row with the work's id as its unique key) \
+             before the first change or call.",
+        Edit::SortKeys => "Take the locks in the same order in every job, for example sorted by id.",
+        Edit::MoveUnderLock => "Hold the lock during these steps too, with the same lock key.",
+        Edit::ReadPrimary => "Read from the primary database, and not from a replica.",
         Edit::Retry => "Repeat a failed run, with the same id, until it succeeds.",
         Edit::ExpireEntries => {
-            "Let each entry of the cache expire. It can be stale until then. See docs/jobs/cache.md."
+            "Give each cache entry a TTL. The entry can be stale until it expires. See \
+             docs/jobs/cache.md."
         }
-        Edit::DeleteAfterWrite => "Delete the entry after the commit.",
+        Edit::DeleteAfterWrite => "Delete the cache entry after the commit.",
     }
 }
 
@@ -73,9 +87,10 @@ fn pattern(harm: Harm, design: &Design) -> String {
     let stores = design.other_stores();
     match harm {
         Harm::StaleCache => {
-            "Let each entry expire, as in `fill cache with ttl`. See docs/jobs/cache.md."
+            "Give each cache entry a TTL, as in `fill cache with ttl`. See docs/jobs/cache.md."
         }
-        Harm::StuckLock => "Take all keys at the start, in one order. See docs/jobs/transfer.md.",
+        Harm::StuckLock => "Take all locks at the start, in the same order in every job. See \
+             docs/jobs/transfer.md.",
         _ if !stores.is_empty() => {
             return format!(
                 "A transaction of the main database cannot include {}. If that store has transactions or scripts, join its \
@@ -85,19 +100,26 @@ fn pattern(harm: Harm, design: &Design) -> String {
             );
         }
         Harm::LostWork | Harm::DuplicateEffect | Harm::StaleDecision if calls => {
-            "Use a transactional outbox: commit each call as a row, with the other writes, and let a second job send it `with key`. See docs/jobs/outbox.md."
+            "Use a transactional outbox: insert a row for each call in the same transaction as \
+             the other writes, and let a second job send the call with an idempotency key (`with \
+             key`). See docs/jobs/outbox.md."
         }
         Harm::LostWork | Harm::DuplicateEffect | Harm::LostUpdate => {
-            "Make all writes in one transaction, with their record, or give each its own job and record. See docs/jobs/consumer.md."
+            "Make all writes in one transaction, together with a deduplication record (a row with \
+             the work's id). Or give each write its own job and its own record. See \
+             docs/jobs/consumer.md."
         }
         Harm::StaleDecision => {
-            "Read in the transaction of the change that the read decides. See docs/jobs/booking.md."
+            "Make the read and the change that depends on it in the same transaction. See \
+             docs/jobs/booking.md."
         }
         Harm::InterleavedWrites => {
-            "Make the changes in one transaction, or give each unit of work rows of its own, as in `write file per message`."
+            "Make the changes in one transaction, or give each request, message or run its own \
+             rows, as in `write file per message`."
         }
         Harm::StaleOverwrite => {
-            "Fence the write with the token of a single key. `--storage sql --fencing reads` checks the tokens of a real lock."
+            "Send the fencing token of a single lock key with the write. To check the tokens of a \
+             real lock, use `--storage sql --fencing reads`."
         }
     }
     .to_owned()
@@ -119,9 +141,10 @@ pub(super) fn sentences(check: &JobCheck, lines: &Lines) -> Vec<Item> {
         )));
     } else {
         let reason = if advice.is_fix_cut_off {
-            "A limit ended the search for a fix, and a higher --max-states lets it continue."
+            "The search for a fix stopped at a limit. To let it continue, use a higher \
+             --max-states."
         } else {
-            "No edit that was tried prevents every violation."
+            "None of the changes that Fencepost tried prevents every violation."
         };
         sentences.push(Item::Prose(format!("{reason} {}", pattern(worst, design))));
     }
@@ -142,12 +165,12 @@ pub(super) fn sentences(check: &JobCheck, lines: &Lines) -> Vec<Item> {
     if !advice.without_key.is_empty() {
         let moves_call = |choice: &Revision| choice.edits().contains(&Edit::CallLast);
         let caveat = if advice.without_key.iter().any(moves_call) {
-            "A call can follow the commit only if no change needs its response. "
+            "You can move a call after the commit only if no change needs the call's response. "
         } else {
             ""
         };
         sentences.push(Item::Prose(format!(
-            "{caveat}Check your choice again to see what it needs."
+            "{caveat}Run the check again with the lines that you choose, to see what they need."
         )));
     }
     sentences.extend(one_database(advice.fix.iter().chain(&advice.without_key)).map(Item::Prose));

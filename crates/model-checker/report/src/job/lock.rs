@@ -26,8 +26,8 @@ pub(super) fn sentence(lost: &LostLock, design: &Design) -> String {
     let mut text = job.unwrap_or_default();
     text += &match conditions(|cell| matches!(cell, Cell::Violates(_))) {
         Some(conditions) => format!("{name} is lost {conditions}."),
-        None if lost.awaits_rows() => format!("it is not yet known which faults lose {name}."),
-        None => format!("no fault that was decided loses {name}."),
+        None if lost.awaits_rows() => format!("it is not yet known which faults make a worker lose {name}."),
+        None => format!("none of the faults that have a result makes a worker lose {name}."),
     };
     // The later sentences of the cause are about the row of `--storage`, which the job may not have.
     let loss = lost
@@ -44,10 +44,10 @@ pub(super) fn sentence(lost: &LostLock, design: &Design) -> String {
     }
     text.extend(
         conditions(|cell| matches!(cell, Cell::Undecided | Cell::Error))
-            .map(|open| format!(" Not decided: whether it is lost {open}.")),
+            .map(|open| format!(" It is not known whether the lock is lost {open}.")),
     );
     if design.jobs.iter().any(Job::nests_locks) {
-        text += " The wait for a second key counts as work.";
+        text += " The time spent waiting for a second lock counts as part of `work`.";
     }
     text
 }

@@ -23,7 +23,7 @@ pub(super) fn rules(design: &Design) -> Vec<String> {
     } else {
         ""
     };
-    let mix = (!design.faults.is_empty()).then(|| "any mix of the faults".to_owned());
+    let mix = (!design.faults.is_empty()).then(|| "any combination of the faults".to_owned());
     [format!("each with {which}one unit of work")]
         .into_iter()
         .chain(mix)
@@ -48,7 +48,7 @@ pub fn workers(check: &JobCheck) -> usize {
     )
 }
 
-/// "up to 3 workers, each with one unit of work; any mix of the faults", and the bounds.
+/// "up to 3 workers, each with one unit of work; any combination of the faults", and the bounds.
 pub(crate) fn text(check: &JobCheck) -> String {
     let (jobs, workers) = (&check.plan.jobs, workers(check));
     let mut parts = vec![format!(

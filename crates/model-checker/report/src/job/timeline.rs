@@ -16,6 +16,10 @@ use crate::options::ReportOptions;
 /// Cells are never wrapped to less than this.
 const NARROWEST: usize = 12;
 
+/// Explains how the timeline names the values of a row.
+const VERSIONS: &str =
+    "(v0 is a row's initial value, v1 and v2 are later values, and \"from\" means \"computed from\")";
+
 /// Every step of the counterexample.
 pub(crate) fn in_full(story: &Story, width: usize) -> String {
     draw(story, story.timeline(true, true), width)
@@ -33,10 +37,15 @@ pub(crate) fn folded(story: &Story, width: usize, height: usize) -> String {
     draw(story, shown, width) + &note.unwrap_or_default()
 }
 
-/// A counterexample under its title.
+/// A counterexample under its title. If the timeline shows a version that is computed from another, a last line explains the notation.
 pub(super) fn titled(story: &Story, timeline: &str, options: &ReportOptions) -> String {
+    let legend = if timeline.contains(" from v") {
+        wrapped(VERSIONS, "", "") + "\n"
+    } else {
+        String::new()
+    };
     format!(
-        "{}\n{timeline}\n",
+        "{}\n{timeline}{legend}\n",
         options.paint().bad(&ruled(&story.title()))
     )
 }

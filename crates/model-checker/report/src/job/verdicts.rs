@@ -19,13 +19,17 @@ use crate::tables::property_table::verdict_columns;
 use fencepost_output::block::{Block, Field};
 use fencepost_output::colour::Paint;
 
+/// The line below the table of properties that explains the verdict "never within bounds".
+const WITHIN_BOUNDS: &str =
+    "  (\"never within bounds\" is proved only within the limits that Scope lists)\n";
+
 /// Why the check cannot pass, if it has no property.
 pub fn empty_check(check: &JobCheck) -> Option<&'static str> {
     check
         .plan
         .properties
         .is_empty()
-        .then_some("no job changes a row, calls or fills the cache")
+        .then_some("no job changes a row, makes a call or fills the cache")
 }
 
 fn story(verdict: &JobVerdict<'_>) -> Option<Story> {
@@ -56,7 +60,7 @@ pub fn meaning(check: &JobCheck, verdict: &JobVerdict<'_>) -> String {
     match (story(verdict), check.assessment.cut_off) {
         (Some(story), _) => story.finding.possibility,
         _ if verdict.verdict != ExpectedVerdict::Unknown => verdict.harm.promise().to_owned(),
-        _ if check.plan.jobs.is_ambiguous => "the line has an error".to_owned(),
+        _ if check.plan.jobs.is_ambiguous => "the job's line has an error".to_owned(),
         (None, Some(limit)) => format!("the search was cut off by {limit}"),
         (None, None) => "the search stopped soon after the check had failed".to_owned(),
     }
@@ -157,10 +161,15 @@ pub(super) fn table(check: &JobCheck, paint: Paint) -> String {
                 check.plan.jobs.design.why_inapplicable(harm)?,
             ))
         });
-    check
-        .verdicts()
+    let verdicts = check.verdicts();
+    let has_bounds = verdicts
+        .iter()
+        .any(|verdict| verdict.verdict == ExpectedVerdict::ProvedWithinBounds);
+    let legend = has_bounds.then(|| WITHIN_BOUNDS.to_owned());
+    verdicts
         .iter()
         .map(row)
         .chain(inapplicable)
+        .chain(legend)
         .collect()
 }

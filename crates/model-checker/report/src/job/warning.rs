@@ -29,7 +29,8 @@ pub(crate) fn all(check: &JobCheck) -> impl Iterator<Item = Warning<'_>> {
     of_lock.chain(check.accepted_without_fault().iter().map(|harm| Warning {
         place: check.plan.place(),
         message: format!(
-            "the accepted {} needs no fault, so it happens in normal operation; `--property {0} --set only-fault=none` shows it",
+            "you accept {}, but it can happen without any fault, in normal operation; `--property \
+             {0} --set only-fault=none` shows how",
             harm.name()
         ),
         harm: Some(harm),

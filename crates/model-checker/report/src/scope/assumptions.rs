@@ -72,7 +72,9 @@ impl Assumptions {
             faults_off: faults::off(program),
             fairness: match program.checks_starvation() && program.sharing.fair_polling {
                 true => {
-                    "time advances and every runnable thread eventually steps; for starvation, a poller eventually wins a lock that is free infinitely often"
+                    "time advances and every runnable thread eventually steps; for starvation, a \
+                     client that keeps polling eventually gets a lock that becomes free again and \
+                     again"
                 }
                 false if program.clients.is_empty() => "time advances",
                 false => "time advances and every runnable thread eventually steps",
@@ -110,11 +112,11 @@ pub(crate) fn main_phrases(check: &CheckResult) -> Vec<String> {
     let steps = semantic_rules::atomic_steps(model).join(", ");
     if !steps.is_empty() {
         phrases.push(format!(
-            "a test of the time and the action after it are atomic in {steps}"
+            "checking the time and acting on it are one atomic step in {steps}"
         ));
     }
     if program.sharing.fair_polling && check.properties.contains_key(&PropertyId::Starvation) {
-        phrases.push("a poller eventually wins a lock that is free infinitely often".to_owned());
+        phrases.push("a client that keeps polling eventually gets a lock that becomes free again and again".to_owned());
     }
     phrases.retain(|it| !it.is_empty());
     phrases
@@ -138,7 +140,7 @@ impl fmt::Display for Assumptions {
             let steps = self.atomic_steps.join(", ");
             write!(
                 f,
-                "; a test of the time and the action after it are atomic in {steps}"
+                "; checking the time and acting on it are one atomic step in {steps}"
             )?;
         }
         if !self.faults_off.is_empty() {
@@ -169,14 +171,14 @@ fn paces(program: &Program) -> String {
         let has_prompt_handlers = !kind.handlers.is_empty() && !program.mode.has_slow_handlers;
         let pace = match (kind.any_pace, &step) {
             (true, _) if !has_prompt_handlers => "steps at any pace".to_string(),
-            (true, None) => "steps at any pace but handlers at once".to_string(),
-            (true, Some(step)) => format!("steps at any pace but handlers within {step}"),
+            (true, None) => "steps at any pace, but handlers run immediately".to_string(),
+            (true, Some(step)) => format!("steps at any pace, but handlers run within {step}"),
             (false, None) if program.can_step_again(client.threads.start, None) => {
                 "at least one step per tick".to_string()
             }
             (false, None) => "one step per tick".to_string(),
             (false, Some(step)) => {
-                format!("a ready thread steps within 0 to {step}, and again after a pause")
+                format!("a thread that is ready takes its next step within {step}, also after a pause")
             }
         };
         (client.name.as_str(), pace)
@@ -185,7 +187,7 @@ fn paces(program: &Program) -> String {
 
 /// Describes the assumptions about time in a model with real durations.
 fn continuous_time(program: &Program) -> String {
-    let order = "events of one instant in any order, lease expiry first";
+    let order = "events at the same instant happen in any order, but leases expire first";
     // A clock with several phases in `beats` can drift.
     if program
         .adversary
@@ -266,7 +268,7 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
         ),
         (
             has_lossy,
-            " and a lost call with `within` fails at any time up to it",
+            " and a lost call with `within` fails at any time up to its timeout",
         ),
         (has_timeout(true), " and a timeout cancels a waiting call"),
         (
@@ -375,7 +377,7 @@ mod tests {
         };
         assert_eq!(
             rules("if valid is over\n  x = 2\nassert x is 2", ""),
-            ["`x` is the lowest value that any line assigns if line 11 reads it unassigned"]
+            ["`x` is the lowest value that any line assigns if line 11 reads it before it is assigned"]
         );
         let assigned =
             "if valid is over\n  x = 2\nelse\n  x = any n in 0..2 where n > 1\nassert x is 2";
@@ -393,13 +395,13 @@ mod tests {
                     thread second\n  wait until valid is running\n";
         assert_eq!(
             with_client(code, "").rules,
-            ["only crashes and partitions lose notices"]
+            ["only crashes and partitions lose notifications"]
         );
         assert_eq!(
             with_client(code, "[network]\ndelay = 1").rules,
             [
                 "messages arrive at the start of a tick",
-                "only crashes and partitions lose notices",
+                "only crashes and partitions lose notifications",
                 "handlers send on the connection of their client's first thread"
             ]
         );
@@ -408,8 +410,8 @@ mod tests {
             with_client(code, "[adversary]\npauses = 'any'\ncrash = 1").rules,
             [
                 "pauses end and machines recover at the start of a tick",
-                "only crashes and partitions lose notices",
-                "a delayed `await` still takes a notice that arrives after its timeout"
+                "only crashes and partitions lose notifications",
+                "a delayed `await` still receives a notification that arrives after its timeout"
             ]
         );
     }
@@ -430,8 +432,8 @@ mod tests {
                 "../../../../../tests/soundness/deduplicated-write-answered.toml"
             )),
             [
-                "a positive answer without a write is not a rejection",
-                "a repeated write builds on its first copy"
+                "a successful response without a write is not a rejection",
+                "a repeated write counts as based on its first copy"
             ]
         );
         assert_eq!(

@@ -50,13 +50,14 @@ pub fn obstacle(row: &PropertyResult) -> Option<String> {
         AbstractionFailure::Unsupported(construct, place) => {
             let place = place.as_ref().map(|it| format!(" ({it})"));
             let place = place.unwrap_or_default();
-            format!("the proof for any number does not cover {construct}{place}")
+            format!("the proof for any number of clients does not cover {construct}{place}")
         }
         AbstractionFailure::Imprecise => {
-            "the abstraction for any number reaches a violation or a bound, which may be spurious or need more clients".to_owned()
+            "the proof for any number of clients uses a simplified model, which reaches a \
+             violation or a bound; that may be a false alarm, or it may need more clients".to_owned()
         }
-        AbstractionFailure::Limit(limit) => format!("{limit} stopped the proof for any number"),
-        AbstractionFailure::Partial(from) => format!("none with {from} and more either"),
+        AbstractionFailure::Limit(limit) => format!("{limit} stopped the proof for any number of clients"),
+        AbstractionFailure::Partial(from) => format!("there is no violation with {from} or more clients either"),
     };
     let stopped = stopped.as_ref();
     let stopped = stopped.map(|(count, why)| format!("; with {}, {why}", counted(count, "client")));

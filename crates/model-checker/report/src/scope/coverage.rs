@@ -29,7 +29,7 @@ fn what(model: &Model, uncovered: &Uncovered, text: &str) -> String {
         UncoveredKind::Code => format!("`{}` never happens", code.name),
         UncoveredKind::Line => format!("`{text}` is never reached"),
         UncoveredKind::NeverSo | UncoveredKind::AlwaysSo => {
-            format!("`{text}` always goes the same way")
+            format!("`{text}` always takes the same branch")
         }
     }
 }

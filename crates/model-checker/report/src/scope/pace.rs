@@ -8,7 +8,7 @@ use fencepost_semantics::fairness::idle_handlers_fact;
 use indexmap::IndexSet;
 
 /// For a sweep of a model that asks for lockstep.
-pub const ASSUMES_LOCKSTEP: &str = "The model asks for lockstep: one step per tick.";
+pub const ASSUMES_LOCKSTEP: &str = "The model assumes lockstep: every thread that is ready takes exactly one step per tick.";
 
 /// The bounds on the length of a step that the proofs need, as phrases.
 pub(crate) fn assumed(check: &CheckResult) -> Vec<String> {
@@ -24,12 +24,12 @@ pub(crate) fn assumed(check: &CheckResult) -> Vec<String> {
         }
     }));
     if program.timing.is_none() && threads().any(|it| reacts_at_once(program, it)) {
-        phrases.push("no delay after a wait".to_owned());
+        phrases.push("a thread continues without delay after a wait".to_owned());
     }
     let proves_progress =
         |row: &PropertyResult| row.check().is_liveness() && row.verdict.is_proof();
     if idle_handlers_fact(program).is_some() && check.properties().any(proves_progress) {
-        phrases.push("for progress, handlers catch up with their notices".to_owned());
+        phrases.push("in proofs of progress, handlers eventually process all their notifications".to_owned());
     }
     phrases
 }

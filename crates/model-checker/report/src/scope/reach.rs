@@ -57,7 +57,8 @@ pub(crate) fn covered(check: &CheckResult) -> String {
     match Reach::of(check) {
         Reach::ModelError(error) => format!("Model error: {}", error.error.title()),
         Reach::CutOffAfterSafety(limit) => format!(
-            "CUT OFF by {limit} after safety was decided: the other properties without a violation are unknown{within}"
+            "CUT OFF by {limit} after the safety properties were decided: the other properties \
+             without a violation are unknown{within}"
         ),
         Reach::CutOff(limit) => format!(
             "CUT OFF by {limit}: some states were not visited, so the properties without a \
@@ -70,13 +71,14 @@ pub(crate) fn covered(check: &CheckResult) -> String {
         Reach::Undecidable => {
             format!("The search finished, but cannot decide the properties marked unknown{within}")
         }
-        Reach::Answered => format!("The search stopped when every property had its answer{within}"),
+        Reach::Answered => format!("The search stopped when every property had a verdict{within}"),
         Reach::EverySchedule if bounds.is_empty() => {
             "Every possible execution was explored; the verdicts hold for executions of any length"
                 .to_owned()
         }
         Reach::EverySchedule => format!(
-            "Every execution within the bounds was explored: {}; the verdicts hold within them",
+            "Every execution within these bounds was explored: {}. The verdicts say nothing \
+             beyond them",
             bounds.join("; ")
         ),
     }

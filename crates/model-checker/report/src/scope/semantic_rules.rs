@@ -20,7 +20,7 @@ pub(crate) const ACTIONS: &str = "each action is atomic, and may happen at any t
 /// What the storage table's row for a crash assumes about a write that takes less than a second.
 pub(crate) fn slow_start_up(model: &Model) -> Option<String> {
     (model.work.is_some() && model.storage_faults.has_slow_start_up)
-        .then(|| "a crashed process comes back only after its write has landed".to_owned())
+        .then(|| "a crashed process restarts only after its write has arrived".to_owned())
 }
 
 /// Returns one phrase for each rule that applies. The rules for messages without a delay are in `assumptions.rs` instead.
@@ -57,12 +57,13 @@ pub(crate) fn rules(model: &Model) -> Vec<String> {
         (program.has_actions(), ACTIONS),
         (
             renews,
-            "acquiring a lock that the client still has is a renewal, which makes no release late",
+            "acquiring a lock that the client still holds counts as a renewal, so it does not \
+             make an earlier release late",
         ),
-        (notifies, "only crashes and partitions lose notices"),
+        (notifies, "only crashes and partitions lose notifications"),
         (
             awaits_late,
-            "a delayed `await` still takes a notice that arrives after its timeout",
+            "a delayed `await` still receives a notification that arrives after its timeout",
         ),
         (
             shares_connection,
@@ -70,7 +71,7 @@ pub(crate) fn rules(model: &Model) -> Vec<String> {
         ),
         (
             jumps_ahead,
-            "timers that one clock jump overtakes end in any order",
+            "if one clock jump ends several timers, they end in any order",
         ),
     ];
     let rules = applying(rules).into_iter().map(str::to_string);
@@ -134,7 +135,7 @@ fn unassigned_locals(model: &Model) -> IndexSet<String> {
             _ => "the lowest value that any line assigns".to_string(),
         };
         format!(
-            "`{}` is {value} if line {line} reads it unassigned",
+            "`{}` is {value} if line {line} reads it before it is assigned",
             read.local.name
         )
     });
@@ -156,20 +157,21 @@ fn of_writes(program: &Program) -> Vec<&'static str> {
     applying([
         (
             !program.writes_without_under().is_empty() && is_asked(Property::StaleOverwrite),
-            "a write before the first grant is an unlocked write but never a stale one",
+            "a write before the first grant counts as an unlocked write, but never as a stale \
+             write",
         ),
         (
             program.can_answer_without_writing() && is_asked(Property::FalseRejection),
-            "a positive answer without a write is not a rejection",
+            "a successful response without a write is not a rejection",
         ),
         (
             repeats && is_asked(Property::LostUpdate),
-            "a repeated write builds on its first copy",
+            "a repeated write counts as based on its first copy",
         ),
         (
             is_replicated && is_asked(Property::LostUpdate),
             if has_continued_write(program) {
-                "equal calls from one snapshot bring the same write to each replica"
+                "equal calls with the same snapshot count as the same write on each replica"
             } else {
                 "replicas get the same write only from the same call"
             },

@@ -26,15 +26,15 @@ pub(crate) fn of(model: &Model) -> impl Iterator<Item = String> {
     let rules = [
         (
             has_managing_handler(program),
-            "a handler's request that manages the lock does no other work",
+            "a request by which a handler manages the lock does no other work",
         ),
         (
             has_timed_hold(program),
-            "a client counts as holder only until its timer ends",
+            "a client believes that it holds the lock only until its timer ends",
         ),
         (
             shares_permit(program),
-            "the threads of a client use one permit together",
+            "the threads of a client share one permit",
         ),
         (
             has_threads_with_different_locks(program),
@@ -42,7 +42,7 @@ pub(crate) fn of(model: &Model) -> impl Iterator<Item = String> {
         ),
         (
             program.annotations.requests.exist(),
-            "a `serve` answers a request that began at its thread's last start, wait or loop",
+            "a `serve` responds to a request that began at its thread's last start, wait or loop",
         ),
     ];
     for (applies, phrase) in rules {
@@ -78,7 +78,7 @@ fn unclear(model: &Model) -> impl Iterator<Item = String> {
             return format!("the thread `{}` does no work under `{lock}`", thread.name);
         }
         let line = line_of(model, code, pc);
-        format!("the `under` at line {line} begins no work")
+        format!("the `under` at line {line} does not start any work under the lock")
     })
 }
 

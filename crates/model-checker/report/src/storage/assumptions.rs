@@ -17,7 +17,8 @@ use crate::scope::semantic_rules;
 /// What `margin` and `sweep` say of a model with a storage, unless `only-fault` has chosen the rows that count.
 pub fn without_table(model: &Model) -> Option<&'static str> {
     (model.storage.is_some() && model.storage_faults.only.is_none()).then_some(
-        "This answers for the configured faults only; `check` also tries each single fault, and can fail on one.",
+        "This result covers only the configured faults. `check` also tries each single fault, and \
+         can fail because of such a fault.",
     )
 }
 
@@ -44,9 +45,9 @@ pub(crate) fn text(plan: &CheckPlan, rows: &[StorageRow], rule: Option<&str>) ->
     };
     let stopping = work.stopping.as_ref().map_or_else(String::new, |known| {
         let does = if known.stops {
-            "stops when its lock is in doubt"
+            "stops when it may have lost its lock"
         } else {
-            "can go on after losing its lock"
+            "can continue after losing its lock"
         };
         format!(", and it {does} (`{}`)", known.setting)
     });
@@ -72,7 +73,7 @@ fn bounds(plan: &CheckPlan, rows: &[StorageRow], has_rule: bool) -> impl Iterato
         (_, Cell::Holds(Proof::WithoutLock)) => None,
         (SingleFault::Crash, Cell::Holds(_)) => semantic_rules::slow_start_up(&row.plan.model),
         (SingleFault::CutOff, Cell::Holds(_)) => longest_delay(&row.plan.model.program)
-            .map(|time| format!("a message of the lock is at most {time} late")),
+            .map(|time| format!("a message of the lock service is at most {time} late")),
         (SingleFault::Restart, Cell::Holds(_)) => model.storage_faults.restart_bound.clone(),
         (_, Cell::ForgetsNothing) => {
             Some("the lock service is assumed to forget nothing".to_owned())
@@ -84,7 +85,7 @@ fn bounds(plan: &CheckPlan, rows: &[StorageRow], has_rule: bool) -> impl Iterato
         .iter()
         .any(|row| row.as_it_is == Cell::Holds(Proof::WithoutLock));
     let clients = if count > 2 && (needs_no_lock || has_rule) {
-        Some("in the table, the proof of a rule is for 2 clients".to_owned())
+        Some("the table's proof of a `--fencing` rule is for 2 clients".to_owned())
     } else {
         (plan.has_any_clients()).then(|| format!("the table is for {}", counted(count, "client")))
     };

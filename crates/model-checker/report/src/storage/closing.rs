@@ -92,7 +92,8 @@ fn fixes(storage: StorageCheck<'_>, verbose: bool) -> Vec<String> {
 fn repeated_token(rows: &[StorageRow]) -> Option<String> {
     let row = rows.iter().find(|row| row.repeats_token)?;
     Some(format!(
-        "The rule needs tokens that never repeat, but the lock can repeat one {}.",
+        "The `--fencing` rule needs tokens that never repeat, but the lock can give out the same \
+         token twice {}.",
         table::condition(row)
     ))
 }
@@ -115,7 +116,7 @@ fn data(storage: StorageCheck<'_>) -> String {
             return format!("The data is not safe: {} can happen.", harm::in_words(id));
         }
         StorageClaim::HarmedIn(row) => return format!("The data is not safe: {}.", finding(row)),
-        StorageClaim::Undecided => return "Whether the data is safe is not decided.".to_owned(),
+        StorageClaim::Undecided => return "It is not known whether the data is safe.".to_owned(),
         StorageClaim::Proved { harmful, open } => (harmful, open),
     };
     // The verdicts rule out the harms. `harmful` is a row whose harm the user has accepted, and `open` is an undecided row.
@@ -130,7 +131,7 @@ fn data(storage: StorageCheck<'_>) -> String {
             finding(row)
         ),
         Some(row) => format!(
-            "The data is safe only in what you have asked for: {}.{gap}",
+            "The data is safe only under the faults that you have selected: {}.{gap}",
             finding(row)
         ),
         None if gap.is_empty() => {
@@ -157,13 +158,14 @@ fn lock(check: &CheckResult, advice: &StorageAdvice) -> &'static str {
             "Even without a fault, the lock does not protect the work."
         }
         Cell::Violates(_) if stalls => {
-            "The lock lets two clients in without any fault, and the work can stop forever."
+            "Two clients can believe that they hold the lock even without a fault, and the work \
+             can stop forever."
         }
-        Cell::Violates(_) => "The lock lets two clients in without any fault.",
+        Cell::Violates(_) => "Two clients can believe that they hold the lock even without a fault.",
         _ if stalls => "The work can stop forever.",
         Cell::Holds(_) => "The lock works while there is no fault.",
         Cell::Undecided | Cell::ForgetsNothing | Cell::Error => {
-            "Whether the lock works is not decided."
+            "It is not known whether the lock works."
         }
     }
 }
@@ -194,7 +196,7 @@ fn for_the_lock(check: &CheckResult, options: &[Override], checked: &str) -> Opt
     let what = if unlocks_early && key == "unlock" {
         "Commit before you unlock"
     } else {
-        "For the lock"
+        "To fix the lock"
     };
     Some(format!(
         "{what}: `--set {options}` (checked {checked}).{how}"
@@ -239,7 +241,7 @@ fn rule(check: &CheckResult, advice: &StorageAdvice) -> Option<String> {
     let has_gap = advice.rule == Some(rule)
         && column.any(|cell| !matches!(cell, Cell::Holds(_) | Cell::ForgetsNothing));
     if has_gap || (check.advice.fix.checked.as_ref()).is_some_and(|fix| fix.effect.has_unsafe_row) {
-        text += " It ends this harm, but the table does not call it safe in every row.";
+        text += " That prevents this violation, but not every row of the table is safe with it.";
     } else if let Some(fix) = &check.advice.fix.checked {
         let is_open = |(_, now): &(_, Assessment)| {
             matches!(now, Assessment::Unfinished | Assessment::Undecided)
@@ -257,7 +259,7 @@ fn rule(check: &CheckResult, advice: &StorageAdvice) -> Option<String> {
         };
     } else if advice.lock == Cell::Violates(Property::StuckLock.into()) && advice.repair.is_empty()
     {
-        text += " It ends this harm, but stuck-lock still fails.";
+        text += " That prevents this violation, but stuck-lock still fails.";
     }
     Some(text + &instruction(check, "store.fencing", rule))
 }
@@ -290,7 +292,7 @@ fn way_out(storage: StorageCheck<'_>) -> Option<String> {
     let own = row.fault.map(SingleFault::word).unwrap_or_default();
     let decide = match row.as_it_is {
         Cell::Undecided if check.cut_off_after_verdicts().is_some() => {
-            Some("Run the check again, with higher limits or none.".to_owned())
+            Some("Run the check again with higher limits, or without limits.".to_owned())
         }
         Cell::Undecided => Some(format!(
             "`--set {key}={own}` searches that row without a limit."
@@ -352,7 +354,7 @@ fn scope(check: &CheckResult) -> String {
         }
         parts.push(storage_bounds(check));
     }
-    parts.join("; ") + " (--verbose has all properties and assumptions)"
+    parts.join("; ") + " (--verbose lists all properties and assumptions)"
 }
 
 /// Returns the commands that show the deciding row and the undecided rows, and the `explain` command for the rule.

@@ -120,7 +120,7 @@ fn worded(plan: &CheckPlan, rows: &[StorageRow], advice: &StorageAdvice) -> Harm
     let after_repair = (needs_no_fault && !advice.repair.is_empty()).then(|| {
         let options = Vec::from_iter(advice.repair.iter().map(Override::argument));
         format!(
-            "To see which faults remain after the lock's own fix, use `--set {}`.",
+            "To see which faults still cause a violation after the lock is fixed, use `--set {}`.",
             options.join(" --set ")
         )
     });
@@ -195,7 +195,7 @@ pub(crate) fn finding(check: &CheckResult, row: &StorageRow) -> String {
     match row.as_it_is {
         Cell::Violates(_) => format!("it {} {}", cell(&check.plan, row.as_it_is), condition(row)),
         Cell::Error => format!("the model has an error {}", condition(row)),
-        _ => format!("not decided: what happens {}", condition(row)),
+        _ => format!("it is not known what happens {}", condition(row)),
     }
 }
 

@@ -22,7 +22,7 @@ use crate::counterexample::explanation;
 use crate::hints::annotations;
 use crate::scope::clients;
 
-const NOT_ASKED: &str = "not asked";
+const NOT_ASKED: &str = "not applicable";
 
 /// The columns at which the verdict and its meaning start.
 #[derive(Clone, Copy)]
@@ -230,7 +230,7 @@ pub(crate) fn meaning(row: &PropertyResult) -> String {
             let reason = if row.plan.accepted.contains(&row.id) {
                 "by --accept"
             } else if row.is_harmless {
-                "a correct design has this too"
+                "a correct design can have this too"
             } else {
                 "the model accepts this"
             };
@@ -268,7 +268,7 @@ pub(crate) fn promise_in_brief(row: &PropertyResult) -> String {
 /// What the counterexample of a row shows, in few words.
 pub(crate) fn violation_in_brief(row: &PropertyResult) -> String {
     if explanation::is_split_vote(row) {
-        return "attempts keep splitting the servers".to_owned();
+        return "competing clients keep getting too few of the servers".to_owned();
     }
     brief_violation(row.id, &row.model().program)
 }
@@ -293,44 +293,44 @@ fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'st
             "too many leases overlap",
         ),
         Property::DoubleGrant if has_shared => (
-            "no more hold a quorum than allowed",
-            "too many hold a quorum",
+            "no more clients have a quorum than allowed",
+            "too many clients have a quorum",
         ),
         Property::BeliefOverlap if has_shared => (
-            "no more act as holder than allowed",
-            "too many clients act as holder",
+            "no more clients believe that they hold the lock than allowed",
+            "too many clients believe that they hold the lock",
         ),
         Property::GrantOverlap if has_several => (
             "a server's leases of one lock never overlap",
             "a server's leases of one lock overlap",
         ),
         Property::DoubleGrant if has_several => (
-            "no two hold a quorum of one lock at once",
-            "two hold a quorum of one lock at once",
+            "two clients never have a quorum of one lock together",
+            "two clients have a quorum of one lock at the same time",
         ),
         Property::BeliefOverlap if has_several => (
-            "no two act as holder of one lock at once",
-            "two act as holder of one lock at once",
+            "two clients never both believe that they hold the same lock",
+            "two clients both believe that they hold the same lock",
         ),
         Property::GrantOverlap => (
             "leases of one server never overlap",
             "two leases of one server overlap",
         ),
         Property::DoubleGrant => (
-            "no two clients hold a quorum at once",
-            "two clients hold a quorum at once",
+            "two clients are never granted the lock at the same time",
+            "two clients are granted the lock at the same time",
         ),
         Property::TokenOrder => (
             "later grants carry higher tokens",
-            "a later grant has no higher token",
+            "a later grant does not have a higher token",
         ),
         Property::ForeignRelease => (
-            "no foreign or late call ends a grant",
-            "a foreign or late call ends a grant",
+            "no late request, or another client's, ends a grant",
+            "a late request, or another client's, ends a grant",
         ),
         Property::BeliefOverlap => (
-            "no two clients act as holder at once",
-            "two clients act as holder at once",
+            "two clients never both believe that they hold the lock",
+            "two clients both believe that they hold the lock",
         ),
         Property::StaleOverwrite => (
             "no stale write replaces a newer one",
@@ -350,24 +350,24 @@ fn brief_sentences(property: Property, program: &Program) -> (&'static str, &'st
             "a holder acts on a stale value",
         ),
         Property::FalseRejection => (
-            "no valid holder's write is refused",
-            "a valid holder's write is refused",
+            "no valid holder's write is rejected",
+            "a valid holder's write is rejected",
         ),
         Property::UnlockedWrite => (
-            "no write passes without a quorum",
-            "a write passes with no quorum",
+            "no write is accepted from a client without the lock",
+            "a write is accepted from a client without the lock",
         ),
         Property::BeliefWithoutEnd => (
-            "no endless hold without a quorum",
-            "a holder without a quorum never stops",
+            "no client wrongly believes forever that it has the lock",
+            "a client wrongly believes forever that it has the lock",
         ),
         Property::StuckLock => (
-            "a lock in demand never gets stuck",
+            "the lock never gets stuck while clients ask for it",
             "clients ask, but the lock is stuck",
         ),
         Property::WorkDone => (
-            "work in demand never stalls forever",
-            "clients ask, but no write passes",
+            "the work never stops forever while clients try",
+            "clients keep trying, but no write is accepted",
         ),
     }
 }

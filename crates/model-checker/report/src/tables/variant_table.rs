@@ -21,7 +21,7 @@ use crate::tables::symbol_table::{self, legend, margin, row_heading, symbol};
 
 // Each pair is an entry of the legend: the meaning, and its symbol in the table.
 const VACUOUS: (&str, char) = ("vacuous proof", 'v');
-const NOT_ASKED: (&str, char) = ("not asked", '·');
+const NOT_ASKED: (&str, char) = ("not applicable", '·');
 const ERROR: (&str, char) = ("model error", 'E');
 const UNEXPECTED: (&str, char) = ("not as expected", '!');
 

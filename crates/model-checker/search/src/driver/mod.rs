@@ -127,7 +127,7 @@ pub fn check_with(
     let reason = Cell::new("first search");
     in_flight::with_enough_room(task, limits, |task, limits| {
         let pass = Pass {
-            reason: reason.replace("again, because a link or a queue of notices was full"),
+            reason: reason.replace("again, because a link or a queue of notifications was full"),
             until,
             hints: hints.clone(),
             ..Pass::new(task)
@@ -567,7 +567,7 @@ impl<'a> Driver<'a> {
             findings.coverage = None;
         }
         findings.bounds.extend(self.bounds.iter().cloned());
-        // If a client holds the lock only within a single step, no state shows it as holder, and the proof of mutual exclusion is
+        // If a client holds the lock only within a single step, no state shows that it holds the lock, and the proof of mutual exclusion is
         // incomplete.
         if findings.unviolated.contains(Property::BeliefOverlap)
             && let Some(coverage) = &findings.coverage

@@ -57,7 +57,8 @@ impl Joiner {
                     {
                         0 => {
                             return Err(Unsupported::new(
-                                "a step that gives another client a name, id or counter that no server keeps",
+                                "a step that gives another client a name, id or counter that no \
+                                 server stores",
                             ));
                         }
                         number => number,

@@ -133,7 +133,7 @@ impl Unsupported {
     }
 
     fn asymmetry() -> Unsupported {
-        Unsupported::new("faults, clocks or initial values that tell clients apart")
+        Unsupported::new("faults, clocks or initial values that differ between clients")
     }
 }
 

@@ -282,7 +282,7 @@ impl Pair {
     }
 
     fn inexact_counter(&self) -> Unsupported {
-        const CONSTRUCT: &str = "raising a counter that may not be the highest of its class";
+        const CONSTRUCT: &str = "incrementing a counter that may not be the highest of its class";
         let model = &self.instance.model;
         let classes = model.bounded(model.program()).classes;
         let sites = sites::all(model.program());

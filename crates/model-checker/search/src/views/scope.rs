@@ -133,7 +133,7 @@ fn check_environment(program: &Program) -> Verdict {
     )?;
     require(
         !program.annotations.requests.has_shared_marks(),
-        "`serve` with a snapshot in `state` or in a notice",
+        "`serve` with a snapshot in `state` or in a notification",
     )?;
     require(
         !program.has_ambiguous_snapshots(),

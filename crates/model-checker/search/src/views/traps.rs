@@ -62,7 +62,7 @@ pub(super) fn exclude(mut candidates: Vec<Candidate>) -> Result<(), Unsupported>
         if steps().all(recurs) {
             if steps().all(|step| !step.is_certain) {
                 return Err(Unsupported::new(
-                    "rules or handlers that may repeat for ever within one tick",
+                    "rules or handlers that may repeat forever within one tick",
                 ));
             }
             candidates.iter_mut().for_each(Candidate::keep_urgent_steps);

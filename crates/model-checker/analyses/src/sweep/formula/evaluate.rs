@@ -49,7 +49,7 @@ pub(super) fn value(expr: &Expr, axes: &Positions, values: &[u16]) -> Result<i64
         ExprKind::And(left, right) => Some(inner(left)? & inner(right)?),
         ExprKind::Or(left, right) => Some(inner(left)? | inner(right)?),
     };
-    number.ok_or_else(|| error("a number leaves the range of 64 bits"))
+    number.ok_or_else(|| error("a number does not fit in 64 bits"))
 }
 
 fn floor_division(left: i64, right: i64) -> Option<i64> {

@@ -48,7 +48,7 @@ pub(super) fn parse(text: &Arc<SourceText>) -> Result<Expr, SpecError> {
             let title = "this is not a formula";
             let error = error_at(text, start..end, title, &label);
             if label.contains("`and`") {
-                error.help(["compare twice: `1 < pause and pause < 5`"])
+                error.help(["write two comparisons: `1 < pause and pause < 5`"])
             } else {
                 error.help(["for example `pause >= max(12, ttl)`"])
             }

@@ -94,10 +94,10 @@ impl Comparison {
         let clause = match &difference {
             Some(it) => wording::clause(trace, &replayed.trace, it),
             None if !replayed.is_complete => {
-                "no outcome differs within the replay's limit".to_owned()
+                "no step has a different outcome before the replay reaches its limit".to_owned()
             }
-            None if has_changed => "the schedule runs to its end".to_owned(),
-            None => "the schedule runs to its end with the same outcomes".to_owned(),
+            None if has_changed => "all steps can still happen".to_owned(),
+            None => "all steps can still happen with the same outcomes".to_owned(),
         };
         let link = if difference.is_some() { "but" } else { "and" };
         let ending = match difference.as_ref().map(|it| &it.kind) {

@@ -25,7 +25,7 @@ impl Surplus {
     /// Records the facts of `step` that are not among the `expected` facts.
     pub(super) fn add(&mut self, step: &Move, expected: &[Fact], source: &Difference) {
         for fact in facts::missing(&step.facts, expected) {
-            // A client that acts as holder again has only lost some time.
+            // A client that believes again that it holds the lock has only lost some time.
             let lapse = self.0.iter().rposition(|it| {
                 (&fact.topic, &it.fact.topic) == (&Topic::Hold, &Topic::HoldEnd)
                     && it.fact.client == fact.client
@@ -72,7 +72,7 @@ impl Surplus {
         Some(entry.source.clone())
     }
 
-    /// The step in which the client of a wanted step has stopped acting as holder.
+    /// The step in which the client of a wanted step has stopped believing that it holds the lock.
     pub(super) fn lost_hold(&self, wanted: &Move) -> Option<Difference> {
         self.first(|it| it.topic == Topic::HoldEnd && it.client == wanted.actor.client)
     }

@@ -29,7 +29,7 @@ impl CheckPlan {
         if self.checks_expectations() {
             return error(
                 "--compare does not apply to a check of all variants".to_owned(),
-                "choose the one with the counterexample with --variant",
+                "use --variant to choose the variant that has the counterexample",
             );
         }
         let name = quoted(variant);
@@ -37,7 +37,8 @@ impl CheckPlan {
             [true, false] => {
                 return error(
                     format!(
-                        "a timed schedule cannot be replayed in variant {name}, which counts ticks"
+                        "a counterexample with real durations cannot be replayed in variant \
+                         {name}, which counts ticks"
                     ),
                     "give --compare a variant with `time.step`",
                 );
@@ -45,7 +46,8 @@ impl CheckPlan {
             [false, true] => {
                 return error(
                     format!(
-                        "a schedule in ticks cannot be replayed in variant {name}, which is timed"
+                        "a counterexample in ticks cannot be replayed in variant {name}, which \
+                         has real durations"
                     ),
                     "give --compare a variant without `time.step`",
                 );
@@ -60,7 +62,8 @@ impl CheckPlan {
         {
             return error(
                 format!("variant {name} does not differ from the configuration that is checked"),
-                "--fencing, --set and --clients apply to both sides; choose the side with the counterexample with --variant",
+                "--fencing, --set and --clients apply to both configurations; use --variant to \
+                 choose the configuration that has the counterexample",
             );
         }
         Ok(other)

@@ -74,7 +74,7 @@ pub(super) fn clause(original: &Trace, replay: &Trace, difference: &Difference) 
                 .find_map(|it| lasting(replay, length, it).filter(|_| is_expiry))
             {
                 Some(lasting) if step.event.as_time().is_some() => {
-                    format!("{lasting} at {time}, where the schedule stops")
+                    format!("{lasting} at {time}, where the replay stops")
                 }
                 Some(lasting) => format!("\"{name}\" cannot happen at {time}: {lasting}"),
                 None => format!(
@@ -84,7 +84,8 @@ pub(super) fn clause(original: &Trace, replay: &Trace, difference: &Difference) 
             }
         }
         Kind::Reordered => format!(
-            "\"{before}\" cannot happen at {time}: further steps take time, which changes the order of the schedule"
+            "\"{before}\" cannot happen at {time}: further steps take time, which changes the \
+             order of the events"
         ),
         Kind::Exhausted => {
             format!("no outcome differs up to {time}, where the replay reaches its limit")
@@ -112,13 +113,13 @@ fn implied(expected: &[Fact], actual: &[Fact], step: &str, time: &str) -> String
             return Some(format!("a call {verb}"));
         }
         let verb = match (fact.topic, happens) {
-            (Topic::Hold, true) => "also begins to act",
-            (Topic::Hold, false) => "does not begin to act",
-            (Topic::HoldEnd, true) => "also stops acting",
-            (Topic::HoldEnd, false) => "does not stop acting",
+            (Topic::Hold, true) => "also begins to believe",
+            (Topic::Hold, false) => "does not begin to believe",
+            (Topic::HoldEnd, true) => "also stops believing",
+            (Topic::HoldEnd, false) => "does not stop believing",
             _ => return None,
         };
-        Some(format!("{} {verb} as holder", fact.client?))
+        Some(format!("{} {verb} that it holds the lock", fact.client?))
     });
     let change = change.unwrap_or("the outcome differs".to_owned());
     format!("{change} in \"{step}\" at {time}")
@@ -149,7 +150,7 @@ fn refusal(trace: &Trace, position: usize, expected: &[Fact], time: &str) -> Opt
     let server = (same.len() == 1 && first.is_replicated).then(|| format!(" by {}", first.server));
     let reason = first.reason.as_ref().map(|it| format!(": {it}"));
     Some(format!(
-        "{}'s {what} at {time} is refused{}{}",
+        "{}'s {what} at {time} is rejected{}{}",
         program.clients[first.client].name,
         server.unwrap_or_default(),
         reason.unwrap_or_else(|| other_holder(trace, position, first.client))
@@ -180,7 +181,7 @@ fn lasting(trace: &Trace, position: usize, ending: &Fact) -> Option<String> {
             })
         }
         Topic::HoldEnd if now.believes[usize::from(client)].contains(&true) => {
-            Some(format!("{name} still acts as holder"))
+            Some(format!("{name} still believes that it holds the lock"))
         }
         _ => None,
     }
@@ -221,7 +222,7 @@ fn obstacle(original: &Trace, at: usize, replay: &Trace) -> String {
             Site::Lease(_) => "the lease does not expire then",
             _ => "the timer does not end then",
         },
-        Event::Tick | Event::Time(_) => "the model lets no time pass",
+        Event::Tick | Event::Time(_) => "the model does not let time pass",
         Event::Act { thread, .. } | Event::Proceed { thread, .. } => {
             let is_call = matches!(step.event, Event::Proceed { .. });
             return of_thread(thread, is_call)

@@ -291,8 +291,8 @@ impl Kind {
     /// Why the fault can be absent from a program even though the program has the fault's settings.
     pub(super) fn why_absent(&self) -> &'static str {
         match self {
-            Kind::Drift | Kind::Jump => "nothing runs on a clock that could be wrong",
-            Kind::Offset => "no two clocks that could differ are read",
+            Kind::Drift | Kind::Jump => "nothing depends on a clock that could be wrong",
+            Kind::Offset => "the model does not read two clocks that could differ",
             _ => "the model excludes it",
         }
     }

@@ -65,8 +65,8 @@ fn why_not_passing(check: &Decided) -> Option<String> {
     if check.worst_status_by(status) == Conclusion::Holds {
         return match check.conclusion_of_table() {
             Conclusion::Holds => None,
-            Conclusion::Fails => Some("a single fault already does harm".to_owned()),
-            _ => Some("a single fault is already undecided".to_owned()),
+            Conclusion::Fails => Some("a single fault already causes a violation".to_owned()),
+            _ => Some("the result for a single fault is already unknown".to_owned()),
         };
     }
     let mut rows = check.properties_by_weight();
@@ -282,7 +282,7 @@ fn with_fault(
     let (excused, properties): (_, Vec<_>) =
         (plan.properties.iter()).partition(|id| fault.kind.excuses(**id, &plan.model.program));
     if properties.is_empty() {
-        return not_applicable("no design could keep a required property under it");
+        return not_applicable("no design could satisfy any required property under this fault");
     }
     Ok((CheckPlan { properties, ..plan }, excused))
 }
@@ -437,13 +437,13 @@ fn caveats(base: &Searched, kind: &Kind, check: &Searched, excused: &[PropertyId
             .properties()
             .all(|it| !it.id.is_liveness(&model.program)) =>
         {
-            vec!["safety holds, and liveness is not judged".to_owned()]
+            vec!["safety holds, and liveness is not checked".to_owned()]
         }
         _ if check.properties().all(|it| !is_progress(it.id)) => {
-            vec!["progress is not judged, and the rest holds".to_owned()]
+            vec!["progress is not checked, and the other properties hold".to_owned()]
         }
         _ => vec![format!(
-            "all holds but {}, which is not judged",
+            "all properties hold except {}, which this row does not check",
             joined(excused.iter().map(ToString::to_string).collect(), "and")
         )],
     };

@@ -6,7 +6,7 @@
 
 use std::fmt::Write as _;
 
-use fencepost_check::{CheckResult, Kind};
+use fencepost_check::{CheckResult, Conclusion, Kind};
 use fencepost_document::wording::counted;
 use fencepost_output::terminal::wrapped;
 use fencepost_trace::capital;
@@ -104,15 +104,17 @@ fn rest_in_brief(check: &CheckResult) -> String {
     }
 }
 
-/// A line that defines the verdict "tolerated", if the short table of properties shows that verdict.
+/// Defines the verdict "tolerated", if the short table of properties or the headline of a pass has that word.
 fn meaning_of_tolerated(check: &CheckResult) -> String {
+    let has_passed = check.conclusion() == Conclusion::Holds;
     let is_shown = check
         .properties()
-        .any(|row| row.is_tolerated() && property_table::is_listed(check, row));
+        .any(|row| row.is_tolerated() && (has_passed || property_table::is_listed(check, row)));
     if !is_shown {
         return String::new();
     }
-    let meaning = "\"tolerated\" means that the violation can happen, but does not fail the check.";
+    let meaning = "\"tolerated\" means that the violation can happen, but does not fail the check.\n\
+         It is harmless here, you or the model file accept it, or the model does not require it.";
     wrapped(meaning, "  ", "  ") + "\n"
 }
 

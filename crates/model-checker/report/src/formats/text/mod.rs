@@ -136,7 +136,8 @@ pub fn advice(subject: Subject<'_>, options: &ReportOptions, verbose: bool) -> S
 pub fn failure(failure: &Failure, model: &Model) -> String {
     match failure.cause {
         Cause::Internal => format!(
-            "error: the checker panicked: {}\n  the path that led to it: {}\n  this is a bug in fencepost, not of the model; please report it with the model",
+            "error: the checker panicked: {}\n  the path that led to it: {}\n  this is a bug in \
+             fencepost, not in your model; please report it with the model",
             failure.message,
             path(failure, model).join(", ")
         ),

@@ -140,7 +140,7 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, verbose: bool) -
             .properties()
             .any(|row| row.status == Status::Unknown && !row.is_vacuous_gap())
     {
-        lines.push("to accept this, expect \"unknown\" in the variant".to_owned());
+        lines.push("to accept this, make the variant expect the verdict \"unknown\"".to_owned());
     }
     text.extend(
         lines

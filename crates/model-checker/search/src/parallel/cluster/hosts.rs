@@ -51,7 +51,8 @@ impl Cluster {
         if process >= hosts.len() {
             let count = counted(hosts.len(), "host");
             return invalid(format!(
-                "there is no process {process}: the list has {count}, counted from 0"
+                "there is no process {process}: the host list has {count}, and the first is \
+                 process 0"
             ));
         }
         Ok(Cluster {

@@ -73,7 +73,7 @@ fn constructs_are_named_at_their_line() {
         (
             "t: counter\n  u: counter",
             "raise t\n  raise t\n  raise u\n  broken = t < u",
-            "raising a counter",
+            "incrementing a counter",
             "raise t",
         ),
         (
