@@ -1,4 +1,5 @@
-//! Finds `models/`. A package has a copy in place of the link, and a checkout on Windows may have no links.
+//! Finds the directory `models/`, which this crate reaches through a symbolic link. A published package has a copy of the
+//! directory instead of the link. A checkout on Windows may not have links, and then uses the repository's directory.
 
 fn main() {
     let is_linked = std::path::Path::new("models").is_dir();

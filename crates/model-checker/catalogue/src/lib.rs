@@ -7,7 +7,8 @@ use fencepost_loader::ModelFile;
 use fencepost_loader::jobs::{IDEAL_LOCK, IDEAL_LOCK_TEXT};
 use fencepost_loader::origin::BUILT_IN;
 
-/// All entries by directory, in reading order: real systems, study-guide questions, real incidents, algorithms.
+/// Passes the names of all built-in models, grouped by directory, to the macro `$with`. The names are in reading order: real
+/// systems, questions of the study guide, reported bugs, and algorithms.
 macro_rules! catalogue {
     ($with:ident) => {
         $with! {
@@ -167,10 +168,11 @@ fn no_entry(name: &str) -> SpecError {
         .help(suggestion(name))
 }
 
-/// Asks whether the user meant one of the models whose names contain the word, or else the one that is spelt most like it.
+/// Returns a "did you mean" hint for an unknown name. The hint names the model for which the word is another name, or else the
+/// models whose names contain the word, or else the model whose name is spelt most like the word.
 #[must_use]
 pub fn suggestion(word: &str) -> Option<Help> {
-    /// Fewer letters occur in many names by chance, unless they are a whole part, as `s3` is.
+    /// A shorter word occurs in many names by chance, so it must match a whole part of a name, as `s3` does.
     const MIN_LETTERS: usize = 3;
     let (names, lower) = (ENTRIES.iter().map(|(name, _)| *name), word.to_lowercase());
     let other_names = [
@@ -196,7 +198,7 @@ pub fn suggestion(word: &str) -> Option<Help> {
     }
 }
 
-/// Loads one of the [`entries`]. Tests ensure that each is valid.
+/// Loads one of the [`entries`]. Built-in text is not validated again, because tests ensure that it is valid.
 pub fn parse(name: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
     let origin = format!("{}{BUILT_IN}", path(name));
     if ENTRIES.contains(&(name, text)) || text == IDEAL_LOCK_TEXT {
@@ -206,7 +208,7 @@ pub fn parse(name: &str, text: &str) -> Result<ModelFile, Vec<SpecError>> {
     }
 }
 
-/// The path of an entry in the repository.
+/// Returns the path of a built-in model in the repository, or `name` itself if it is not a built-in model.
 #[must_use]
 pub fn path(name: &str) -> &str {
     let at = ENTRIES.iter().position(|(known, _)| *known == name);
