@@ -1,4 +1,7 @@
 //! Looks keywords up in the manual, so that an editor shows the text of the reference itself.
+//!
+//! The manual's pages are Markdown. They are split into *entries*, each of which is a table row or a paragraph. An entry *defines*
+//! the keywords that it has between backquotes.
 
 use crate::text::words;
 
@@ -17,11 +20,11 @@ const HEADINGS: [&str; 8] = [
 /// The most table rows that one explanation shows.
 const MAX_ROWS: usize = 6;
 
-/// A row of such a table, or a paragraph.
+/// A row of a table that defines constructs of the language, or a paragraph.
 struct Entry {
-    /// The words of each piece of code that it defines.
+    /// The words of each piece of code that the entry defines.
     forms: Vec<Vec<String>>,
-    /// Markdown, without links.
+    /// The text of the entry as Markdown, without links.
     text: String,
 }
 
@@ -35,6 +38,7 @@ impl Manual {
     pub(crate) fn new(pages: &[&str]) -> Manual {
         let (mut rows, mut paragraphs) = (Vec::new(), Vec::new());
         let pages = pages.join("\n\n").replace("\r\n", "\n");
+        // Every second piece is a fenced code block, and is skipped.
         let prose = pages.split("```").step_by(2);
         for paragraph in prose.flat_map(|it| it.split("\n\n")).map(str::trim) {
             let mut lines = paragraph.lines().map(cells);
@@ -48,6 +52,7 @@ impl Manual {
                             .map(|(code, meaning)| entry(code, &format!("{code}: {meaning}"))),
                     );
                 }
+                // Other tables do not define keywords.
                 Some(_) => {}
                 None => paragraphs.push(entry(paragraph, paragraph)),
             }
@@ -55,7 +60,8 @@ impl Manual {
         Manual { rows, paragraphs }
     }
 
-    /// What the manual says about a keyword between these two words.
+    /// Returns what the manual says about the keyword `word`. `before` and `after` are the words next to the keyword in the user's
+    /// code.
     pub(crate) fn explain(&self, [before, word, after]: [&str; 3]) -> Option<String> {
         // The best entry has the keyword beside one of the same neighbours. Among equals, code that begins with the keyword wins.
         let fit = |entry: &Entry| {
@@ -87,6 +93,7 @@ fn entry(defined: &str, text: &str) -> Entry {
         let words = words(code, 0..code.len());
         words.map(|it| code[it].to_owned()).collect::<Vec<_>>()
     };
+    // Every second piece is the text between two backquotes.
     let forms = defined.split('`').skip(1).step_by(2).map(form);
     Entry {
         forms: forms.filter(|it| !it.is_empty()).collect(),

@@ -1,4 +1,7 @@
-//! Converts between byte offsets and the protocol's positions, whose columns count UTF-16 code units.
+//! Helpers for the text of a document: lines, words, edits and positions.
+//!
+//! The server works with byte offsets, and a *span* is a range of them. The Language Server Protocol uses lines and columns
+//! instead, and its columns count UTF-16 code units. `Lines` converts between the two.
 
 use std::ops::Range;
 
@@ -36,7 +39,8 @@ impl<'a> Lines<'a> {
         }
     }
 
-    /// As the protocol prescribes, a column past the end of its line means that end.
+    /// Converts a position to a byte offset. As the protocol prescribes, a column past the end of its line means the end of that
+    /// line.
     pub(crate) fn offset(&self, position: lsp::Position) -> usize {
         let span = self.line(position.line as usize);
         let mut units = 0;
@@ -117,7 +121,7 @@ impl Edit {
         Edit { span, text }
     }
 
-    /// Inserts lines below the one that contains the offset.
+    /// Inserts lines below the line that contains the offset.
     pub(crate) fn below(text: &str, offset: usize, lines: &str) -> Edit {
         let end = line_at(text, offset).end;
         Edit::new(

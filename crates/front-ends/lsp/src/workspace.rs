@@ -1,4 +1,8 @@
-//! The open documents, their analyses, and which model uses which code file.
+//! Keeps the documents that are open in the editor, and caches their analyses.
+//!
+//! An *analysis* is the result of loading a document, with its errors. A document is either a model file in TOML, or a *code file*
+//! with the extension `.lock`, which a model includes. A code file is analysed as part of a model that includes it, if such a
+//! model can be found. The unsaved text of an open code file takes precedence over the file on disk.
 
 use std::cell::OnceCell;
 use std::collections::HashMap;
@@ -65,7 +69,7 @@ impl Workspace {
         }
     }
 
-    /// A document whose diagnostics are due. It is not returned again until it changes.
+    /// Returns a document whose diagnostics must be sent to the editor again, and marks the document as up to date.
     pub(crate) fn take_stale(&mut self) -> Option<Uri> {
         let (uri, document) = self.documents.iter_mut().find(|it| it.1.is_stale)?;
         document.is_stale = false;
@@ -98,7 +102,8 @@ impl Workspace {
         }
     }
 
-    /// The analysis that a document would have with this text.
+    /// Returns the analysis that a document would have with this text. Returns `None` if the text is too long, or is neither a
+    /// model nor a model's code.
     pub(crate) fn analyse(&self, uri: &Uri, text: &str) -> Option<Analysis> {
         if !fits(text) {
             return None;
@@ -114,6 +119,8 @@ impl Workspace {
         }
         let Some((document, mut directory, name)) = path.and_then(|it| self.model_using(&it))
         else {
+            // No model includes this file. Other tools use the extension `.lock` too, so analyse the file only if it looks like a
+            // model's code.
             let is_code = text.lines().any(begins_code);
             return is_code.then(|| Analysis::of_code(SourceText::file(origin, text), None));
         };
@@ -123,6 +130,7 @@ impl Workspace {
         Some(Analysis::of_code(code, Some(model)))
     }
 
+    /// Returns the directory of a model, together with the editor's text of each open code file that the model includes.
     fn directory(&self, model: &Path, document: &Recovered) -> Directory {
         let mut directory = Directory::of(model);
         for name in code_files(&document.root) {
@@ -192,6 +200,7 @@ fn is_code_file(uri: &Uri) -> bool {
     uri.as_ref().to_ascii_lowercase().ends_with(".lock")
 }
 
+/// Parses the text as TOML, tolerating syntax errors. Returns `None` if the text does not look like a model.
 fn model(origin: String, text: &str) -> Option<Recovered> {
     let document = toml::parse_recovering(&SourceText::file(origin, text));
     draft::is_model(&document.root).then_some(document)

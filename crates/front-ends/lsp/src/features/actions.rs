@@ -1,6 +1,10 @@
 //! The quick fixes that the editor offers for errors.
 //!
 //! Each candidate edit is first tried on a copy of the document, and is offered only if it removes its error.
+//!
+//! An `Analysis` is the result of loading one document, with its errors. Besides errors, two other things have fixes: a missing
+//! annotation in the code, such as `hold`, and a missing verdict in the `expect` table of a variant, which is a named set of the
+//! model's settings.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -17,7 +21,7 @@ use crate::workspace::Workspace;
 /// Each trial loads the model again, so a large selection gets the fixes of its first errors only.
 const MAX_ERRORS: usize = 8;
 
-/// The fixes for the lines of a selection.
+/// Returns the fixes for the lines that a selection touches.
 pub(crate) fn at(
     workspace: &Workspace,
     uri: &Uri,
@@ -26,6 +30,7 @@ pub(crate) fn at(
 ) -> Vec<CodeAction> {
     let text = analysis.content();
     let lines = line_at(text, selection.start).start..line_at(text, selection.end).end;
+    // Returns the first of the edits that `works` accepts. `works` gets the edit and the analysis of the edited text.
     let first_that = |edits: Vec<Edit>, works: &dyn Fn(&Edit, &Analysis) -> bool| {
         let trial = |edit: &Edit| workspace.analyse(uri, &edit.applied_to(text));
         let edit = edits
@@ -114,6 +119,7 @@ fn repairs(before: &Analysis, after: &Analysis, error: &SpecError) -> bool {
 fn is_wrong(edit: &Edit, after: &Analysis) -> bool {
     let (start, end) = (edit.span.start, edit.span.start + edit.text.len());
     let mut spans = after.errors.iter().map(|it| diagnostics::span(after, it));
+    // An edit with an empty span only inserts text, and is exempt from this test.
     !edit.span.is_empty() && spans.any(|it| start <= it.start && it.end <= end)
 }
 

@@ -1,4 +1,5 @@
-//! Completion of names and keywords in code, and of properties in `expect` and `require`.
+//! Suggests completions: names and keywords in a model's code, and the names of properties in the TOML keys `expect`, `require`
+//! and `accept`.
 
 use std::collections::HashSet;
 
@@ -13,6 +14,7 @@ use crate::manual::Manual;
 use crate::outline::{Cursor, Kind, Symbol};
 use crate::text::{Edit, is_name_character, line_at};
 
+/// Returns the completions at a byte offset of the document, in the order in which the editor should list them.
 pub(crate) fn items(manual: &Manual, analysis: &Analysis, offset: usize) -> Vec<CompletionItem> {
     let mut items = match analysis.outline.cursor(&analysis.text.origin, offset) {
         Some(cursor) if cursor.is_in_comment() => Vec::new(),
@@ -28,6 +30,7 @@ pub(crate) fn items(manual: &Manual, analysis: &Analysis, offset: usize) -> Vec<
     for (rank, item) in items.iter_mut().enumerate() {
         let edit = lines.edit(&Edit::new(start..offset, &*item.label));
         item.text_edit = Some(CompletionItemTextEdit::TextEdit(edit));
+        // Editors sort the items by this text, so the zero-padded position preserves their order.
         item.sort_text = Some(format!("{rank:04}"));
     }
     items
@@ -40,6 +43,7 @@ fn in_code(
     offset: usize,
 ) -> Vec<CompletionItem> {
     let mut symbols = cursor.candidates();
+    // A half-typed name can itself count as a declaration, and must not be offered as its own completion.
     let is_being_typed = |it: &Symbol| analysis.span(&it.place).is_some_and(|it| it.end == offset);
     symbols
         .retain(|it| !is_being_typed(it) && (it.kind != Kind::Variable || cursor.takes_variable()));
@@ -93,6 +97,8 @@ fn names_properties(text: &str, offset: usize) -> bool {
         .map(str::trim)
         .rfind(|it| it.starts_with('['));
     let is_key = line.chars().all(is_name_character);
+    // The three cases are a key below `[variant.expect]`, an entry in the list of `require` or `accept`, and a key in the one-line
+    // forms `expect.NAME` and `expect = { NAME = … }`.
     is_key && header.is_some_and(|it| it.starts_with("[variant.expect]"))
         || (line.starts_with("require") || line.starts_with("accept")) && line.contains('[')
         || line.starts_with("expect")
@@ -117,7 +123,8 @@ fn properties(analysis: &Analysis) -> Vec<CompletionItem> {
     predefined.chain(declared.map(of_symbol)).collect()
 }
 
-/// The start of the name that ends at the offset. In a string with escapes, it may follow `\n` directly.
+/// Returns the start of the name that ends at the offset. In a TOML string, the name may directly follow the escape `\n` or `\t`,
+/// whose letter is not part of the name.
 fn word_start(text: &str, offset: usize) -> usize {
     let before = text[..offset].trim_end_matches(is_name_character);
     let is_escape = before.ends_with('\\') && text[before.len()..offset].starts_with(['n', 't']);

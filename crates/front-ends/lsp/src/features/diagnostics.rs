@@ -1,4 +1,7 @@
-//! The loader's errors with their notes, and warnings about what would make `check` fail or give up.
+//! Produces the errors and warnings that the editor shows for a document.
+//!
+//! The errors come from the loader, which reads a model file. The warnings are about what would make `check` fail or give up. A
+//! model's *variants* are its named sets of settings, and each variant can have warnings of its own.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -33,7 +36,8 @@ pub(crate) fn too_long() -> Diagnostic {
     }
 }
 
-/// The loader's warnings for this document, each from its place to the end of the code in its line.
+/// Returns the loader's warnings for this document and its variants. Each warning underlines the text from its position to the end
+/// of the code in that line, without a trailing comment.
 fn warnings(analysis: &Analysis) -> Vec<Diagnostic> {
     let text = analysis.content();
     let variants = analysis.file.iter().flat_map(|file| {
@@ -43,6 +47,7 @@ fn warnings(analysis: &Analysis) -> Vec<Diagnostic> {
             .map(|it| file.model(Some(&it.name), &[]));
         models.flatten()
     });
+    // The key is the offset of the warning, so a warning that several variants share is shown only once.
     let mut found = BTreeMap::new();
     for model in analysis.model.iter().cloned().chain(variants) {
         for warning in model
@@ -50,6 +55,7 @@ fn warnings(analysis: &Analysis) -> Vec<Diagnostic> {
             .iter()
             .filter(|it| it.origin == analysis.text.origin)
         {
+            // Convert the warning's line and column, which both count from 1, to a byte offset.
             let lines = text.split_inclusive('\n').take(warning.line - 1);
             let row = line_at(text, lines.map(str::len).sum());
             let before = text[row.clone()].chars().take(warning.column - 1);
@@ -64,6 +70,7 @@ fn warnings(analysis: &Analysis) -> Vec<Diagnostic> {
     found.into_values().collect()
 }
 
+/// Converts an error of the loader to a diagnostic.
 pub(super) fn of_error(
     workspace: &Workspace,
     analysis: &Analysis,
@@ -71,6 +78,7 @@ pub(super) fn of_error(
 ) -> Diagnostic {
     let mut lines = vec![error.title().to_owned()];
     let mut related = Vec::from_iter(error.secondary());
+    // If the error is in another file, the message names that file, and the diagnostic links to it.
     if let Some((place, _)) = error.primary()
         && analysis.span(place).is_none()
     {

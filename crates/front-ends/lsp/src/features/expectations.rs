@@ -1,4 +1,7 @@
 //! Finds the lines that are missing from a variant's `expect` table, which lists the verdicts that the variant should have.
+//!
+//! A *variant* is a named set of a model's settings. A *verdict* is the result of checking one property, such as `proved` or
+//! `violated`.
 
 use std::ops::Range;
 
@@ -11,13 +14,15 @@ use gen_lsp_types::{Diagnostic, DiagnosticSeverity};
 use crate::analysis::Analysis;
 use crate::text::Edit;
 
-/// Checks a variant and adds the lines. Its arguments are the URI of the model and the name of the variant.
+/// The editor command that checks a variant and adds the missing lines. Its arguments are the URI of the model and the name of the
+/// variant.
 pub(crate) const COMMAND: &str = "fencepost.addVerdicts";
 
 /// A variant without an expectation for some properties.
 pub(crate) struct Missing<'a> {
     pub(crate) variant: &'a str,
     pub(crate) properties: Vec<PropertyId>,
+    /// The variant's table in the TOML document.
     table: &'a Node,
 }
 
@@ -44,8 +49,9 @@ pub(crate) fn missing(analysis: &Analysis) -> Vec<Missing<'_>> {
     missing.collect()
 }
 
-/// The properties that apply to a variant, unless the variant has an error.
+/// Returns the properties that apply to a variant, or `None` if the variant has an error.
 fn applicable(file: &ModelFile, variant: &str) -> Option<Vec<PropertyId>> {
+    // A file can describe jobs instead of a model. The properties of jobs are called `harms`.
     if file.has_jobs() {
         let harms = file.jobs(Some(variant), &[]).ok()?.design.harms();
         return Some(harms.iter().map(|harm| harm.name().into()).collect());
@@ -62,7 +68,7 @@ fn applicable(file: &ModelFile, variant: &str) -> Option<Vec<PropertyId>> {
 }
 
 impl Missing<'_> {
-    /// From the variant's header to its last value.
+    /// Returns the span from the variant's header to its last value.
     pub(super) fn span(&self) -> Range<usize> {
         self.table.place.span().start..end(self.table)
     }
@@ -76,6 +82,7 @@ impl Missing<'_> {
 
     /// Adds verdicts in the style in which the table is written.
     pub(crate) fn edit(&self, text: &str, verdicts: &[(PropertyId, String)]) -> Edit {
+        // Formats each verdict as `name = "verdict"`. `prefix` goes before each name, and the name is padded to `width`.
         let pairs = |prefix: &str, width: usize, separator: &str| {
             let pair = |(id, word): &(PropertyId, String)| {
                 format!("{prefix}{:<width$} = \"{word}\"", id.name())
@@ -87,6 +94,7 @@ impl Missing<'_> {
                 .join(separator)
         };
         let begins = |node: &Node, start: char| text[node.place.span()].starts_with(start);
+        // Inserts the pairs directly after the `{` of an inline table.
         let inside = |node: &Node, pairs: String| {
             let start = node.place.span().start + 1;
             let comma = if entries(node).next().is_some() {
@@ -98,6 +106,8 @@ impl Missing<'_> {
         };
         // The keys are padded to the length of a long property name, so that the lines look as `check` prints them.
         let lines = pairs("", "belief-without-end".len(), "\n");
+        // The cases are, in order: `expect` is an inline table, the whole variant is an inline table, `expect` has a header,
+        // `expect` is written with dotted keys, and there is no `expect` yet.
         match self.table.entry("expect").map(|it| &it.node) {
             Some(expect) if begins(expect, '{') => inside(expect, pairs("", 0, ", ")),
             _ if begins(self.table, '{') => inside(self.table, pairs("expect.", 0, ", ")),

@@ -1,6 +1,9 @@
 //! Turns the suggestions of an error into edits.
 //!
 //! A suggestion does not say exactly which text to replace, so a fix lists the possible edits. The caller tries them.
+//!
+//! Here the *code* of a suggestion is the text that it proposes to add or remove. The *underlined* text is the span that the error
+//! points to.
 
 use std::ops::Range;
 
@@ -61,7 +64,8 @@ impl Site<'_> {
         Fix { title, edits }
     }
 
-    /// The code replaces what it resembles most: a word, the underlined text, or the whole statement.
+    /// Returns up to three edits that replace some text with the code. The candidates are the underlined text with and without its
+    /// quotes, each of its words, and the whole statement. The candidate that resembles the code most comes first.
     fn replacements(&self, code: &str) -> Vec<Edit> {
         let underlined = &self.text[self.span.clone()];
         let unquoted = underlined.trim_matches(['"', '\'']);
@@ -101,7 +105,8 @@ impl Site<'_> {
         Some(row.start + first.span.start..row.start + line.span().end)
     }
 
-    /// Removes the code with the spaces on one side, or else its whole line.
+    /// Removes the code together with the spaces on one side of it. If the code is alone in its line, or is the key of a
+    /// `key = value` line, the whole line is removed.
     fn removals(&self, code: &str) -> Vec<Edit> {
         let row = line_at(self.text, self.span.start);
         let Some(offset) = self
@@ -121,6 +126,7 @@ impl Site<'_> {
             .map_or(row.end, |it| row.end + it + 1);
         let is_whole_line =
             before.trim().is_empty() && (after.trim().is_empty() || after.trim().starts_with('='));
+        // The second flag says whether the code is at the end of its line.
         let span = match (is_whole_line, after.trim().is_empty()) {
             (true, _) => row.start..next_line,
             (false, true) => row.start + before.trim_end().len()..row.end,
@@ -142,6 +148,7 @@ impl Site<'_> {
         }
     }
 
+    /// Whether the error is about the document's top-level table.
     fn is_root(&self) -> bool {
         self.analysis
             .root
@@ -173,7 +180,8 @@ impl Site<'_> {
         Edit::below(self.text, code.trim_end().len(), quotes)
     }
 
-    /// Adds a line under `state`, which the code may not have yet.
+    /// Declares a variable by adding a line to the `state` section of the underlined block of code. The section is created if
+    /// necessary.
     fn declaration(&self, line: &str) -> Vec<Edit> {
         let blocks = self.analysis.outline.blocks_in(&self.analysis.text.origin);
         let Some((_, block)) = blocks.iter().find(|(_, it)| touch(&it.span(), &self.span)) else {
@@ -189,6 +197,7 @@ impl Site<'_> {
             .find(|it| it.lines[0].text(0) == "state")
             .map(|it| it.lines)
         {
+            // The `state` section has at least one declaration, so add the line below the last declaration.
             Some([_, .., last]) => {
                 let offset = block.source.place(&last.span()).span().start;
                 Edit::below(self.text, offset, &format!("{}{line}", indent(last)))

@@ -1,4 +1,4 @@
-//! Formatting, as by `fencepost fmt`.
+//! Formats a document in the same way as `fencepost fmt`.
 
 use fencepost_loader::formatted::Formatted;
 use gen_lsp_types::TextEdit;
@@ -6,7 +6,8 @@ use gen_lsp_types::TextEdit;
 use crate::analysis::Analysis;
 use crate::text::Edit;
 
-/// `None` if there are syntax errors. Unchanged lines at both ends are left out, so that the cursor and marks stay.
+/// Returns the edits that format the document, or `None` if it has syntax errors. The edit leaves out the unchanged lines at the
+/// start and at the end, so that the editor's cursor and bookmarks stay where they are.
 pub(crate) fn edits(analysis: &Analysis) -> Option<Vec<TextEdit>> {
     let text = analysis.content().to_owned();
     let Formatted { before, after, .. } = Formatted::of_text(&analysis.text.origin, text).ok()?;
@@ -24,7 +25,7 @@ pub(crate) fn edits(analysis: &Analysis) -> Option<Vec<TextEdit>> {
     Some(vec![analysis.lines().edit(&edit)])
 }
 
-/// The length of the leading pairs of equal lines.
+/// Returns the total length in bytes of the lines before the first pair that differs.
 fn common<'a>(pairs: impl Iterator<Item = (&'a str, &'a str)>) -> usize {
     let equal = pairs.take_while(|(one, other)| one == other);
     equal.map(|(line, _)| line.len()).sum()

@@ -1,4 +1,4 @@
-//! One module for each kind of request.
+//! The features of the language server, with one module for each kind of request from the editor.
 
 pub(crate) mod actions;
 mod annotations;

@@ -1,4 +1,8 @@
-//! Hover and go to definition.
+//! Implements two features of the editor: the explanation of the word under the pointer (hover), and go to definition.
+//!
+//! A model file is TOML that contains *blocks* of code in the model language. The *outline* is the index of these blocks and of
+//! the *symbols*, which are the names that the model declares. A *predefined* property, such as `lost-update`, is not declared in
+//! the model.
 
 use std::ops::Range;
 
@@ -13,6 +17,7 @@ use crate::outline::{Kind, Meaning, Symbol};
 use crate::text::{touch, words};
 use crate::workspace::Workspace;
 
+/// What a word of the document stands for.
 enum Target<'a> {
     /// A keyword of the model language: the word before it, the keyword itself, and the word after it.
     Keyword([String; 3]),
@@ -33,6 +38,7 @@ fn target(analysis: &Analysis, offset: usize) -> Option<(Range<usize>, Target<'_
             }
         };
     }
+    // The offset is not in code. It may be in a part of the TOML that mentions a name.
     let mentions = outline.mentions.iter().filter_map(|it| analysis.span(it));
     let mut spans = mentions.flat_map(|it| words(analysis.content(), it));
     let span = spans.find(|it| touch(it, &(offset..offset)))?;
@@ -58,6 +64,7 @@ fn target(analysis: &Analysis, offset: usize) -> Option<(Range<usize>, Target<'_
         .iter()
         .filter(|it| it.name == name && is_named_in_toml(it.kind));
     let is_here = |it: &Symbol| analysis.span(&it.place).is_some_and(|it| touch(&it, &span));
+    // If several symbols have this name, prefer the symbol that is declared at the offset. Otherwise the order of `Kind` decides.
     let symbol = symbols.min_by_key(|it| (!is_here(it), it.kind))?;
     Some((span, Target::Symbol(symbol)))
 }
@@ -107,7 +114,7 @@ pub(super) fn markdown(text: &str) -> MarkupContent {
     }
 }
 
-/// The sentences that reports have for a predefined property.
+/// Explains a predefined property with the sentences that reports print when it is proved and when it is violated.
 pub(super) fn property(analysis: &Analysis, id: PropertyId) -> Option<String> {
     let (promise, violation) = match (&analysis.model, id.built_in()) {
         (Some(model), _) => (id.promise(&model.program), id.violation(&model.program)),

@@ -8,8 +8,9 @@ use gen_lsp_types::{TextDocumentIdentifier, Uri};
 use lsp_server::{Message, RequestId};
 use serde::Deserialize;
 
-/// Escapes in JSON can make a file of 1 MiB six times as long.
+/// The longest message that is accepted. A model file has at most 1 MiB, but escapes in JSON can make its text six times as long.
 pub(super) const MAX_MESSAGE_MIB: u64 = 16;
+/// The most bytes that are kept of one header line. The rest of a longer line is skipped.
 const MAX_HEADER_BYTES: u64 = 1024;
 
 pub(super) enum Input {
@@ -39,7 +40,8 @@ struct Parameters {
     text_document: Option<TextDocumentIdentifier>,
 }
 
-/// Passes on the next message.
+/// Reads the next message and passes it to `receive`. For a message that is too long, `receive` is called twice: with `TooLong`
+/// immediately, and with `Skipped` after the body has been read.
 ///
 /// # Errors
 /// If the input ends.
@@ -67,7 +69,7 @@ pub(super) fn read(input: &mut impl BufRead, mut receive: impl FnMut(Input)) -> 
     Ok(())
 }
 
-/// Reads the headers, up to the empty line.
+/// Reads the headers, up to the empty line. Returns the value of `Content-Length`, or `None` if that header is missing or invalid.
 fn content_length(input: &mut impl BufRead) -> io::Result<Option<u64>> {
     let mut length = None;
     loop {

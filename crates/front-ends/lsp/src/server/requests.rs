@@ -1,4 +1,4 @@
-//! The server's capabilities, and which feature answers which request.
+//! Declares the capabilities of the language server, and passes each request from the editor to the feature that handles it.
 
 use gen_lsp_types::{self as lsp, TextDocumentIdentifier};
 use lsp_server::ErrorCode;
@@ -9,13 +9,14 @@ use super::{Phase, Server};
 use crate::analysis::Analysis;
 use crate::features::{actions, completion, expectations, formatting, highlighting, navigation};
 
+/// The error code and the message of a JSON-RPC error response.
 pub(super) type Failure = (ErrorCode, String);
 
 fn initialize_result() -> Value {
     json!({
         "serverInfo": { "name": "fencepost", "version": env!("CARGO_PKG_VERSION") },
         "capabilities": {
-            // Whole texts, so that a lost message does no lasting harm.
+            // `"change": 1` makes the editor send the whole text after each change, so that a lost message does no lasting damage.
             "textDocumentSync": { "openClose": true, "change": 1, "save": true },
             "hoverProvider": true,
             "definitionProvider": true,
@@ -32,6 +33,7 @@ fn initialize_result() -> Value {
 }
 
 impl Server {
+    /// Handles one request. The protocol allows only `initialize` at the start, and no request after `shutdown`.
     pub(super) fn result(&mut self, method: &str, params: Value) -> Result<Value, Failure> {
         match (self.phase, method) {
             (Phase::Starting, "initialize") => {
@@ -57,9 +59,10 @@ impl Server {
         }
     }
 
-    /// Answers a request about one document. The answer is `null` if the document is neither a model nor a model's code.
+    /// Handles a request about one document. The result is `null` if the document is neither a model nor a model's code.
     fn about_document(&self, method: &str, params: Value) -> Result<Value, Failure> {
         let (workspace, manual) = (&self.workspace, &self.manual);
+        // Handles a request about one position. `answer` gets the document's analysis and the position as a byte offset.
         let at_position = |params, answer: &dyn Fn(&Analysis, usize) -> Value| {
             let params: lsp::TextDocumentPositionParams = parse(params)?;
             let analysis = workspace.analysis(&params.text_document.uri);
@@ -67,6 +70,7 @@ impl Server {
                 analysis.map(|it| answer(it, it.lines().offset(params.position)))
             ))
         };
+        // Looks up the analysis of the document that the request names.
         let whole = |params: &Value| {
             let document: TextDocumentIdentifier = parse(params["textDocument"].clone())?;
             Ok::<_, Failure>(workspace.analysis(&document.uri))

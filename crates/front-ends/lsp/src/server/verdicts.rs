@@ -1,4 +1,7 @@
 //! The editor command that checks a variant of a model in the background, and adds the verdicts to the variant's `expect` table.
+//!
+//! A *variant* is a named set of a model's settings, and a *verdict* is the result of checking one property. The check runs on its
+//! own thread, and sends its result to the server's main loop as an event. Only one check runs at a time.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -21,6 +24,7 @@ pub(super) struct Checked {
 }
 
 impl Server {
+    /// Starts the thread that checks the properties for which the variant does not have an expected verdict.
     pub(super) fn start_check(&mut self, params: lsp::ExecuteCommandParams) -> Result<(), Failure> {
         let failure = |message: &str| (ErrorCode::RequestFailed, message.to_owned());
         if params.command != expectations::COMMAND {
@@ -43,6 +47,7 @@ impl Server {
         let message = format!("Checking the variant `{variant}`…");
         let (check, events, texts) = (self.host.check, self.events.clone(), self.texts(&uri));
         let run = move || {
+            // A panic becomes an error message, so that the main loop always learns that the check has ended.
             let verdicts = catch_unwind(AssertUnwindSafe(|| check(&file, &variant, &properties)));
             let verdicts = verdicts.unwrap_or_else(|_| Err(DEFECT.to_owned()));
             // The server may have ended meanwhile.
@@ -60,6 +65,7 @@ impl Server {
         Ok(())
     }
 
+    /// Returns the code of each block of the model, followed by the text of the model file.
     fn texts(&self, uri: &Uri) -> Vec<String> {
         let of_model = self
             .workspace
@@ -72,6 +78,7 @@ impl Server {
         of_model.map(str::to_owned).collect()
     }
 
+    /// Handles the result of a finished check: asks the editor to insert the verdicts, or tells the user why none were added.
     pub(super) fn add_verdicts(&mut self, checked: Checked) {
         self.is_checking = false;
         let edit = catch_unwind(AssertUnwindSafe(|| self.edit(&checked)));
