@@ -1,4 +1,10 @@
-//! Allocates the monitor of the selected `[property]` table.
+//! Allocates the state that is needed to check a property which the user has written in a `[property]` table.
+//!
+//! The state of a compiled model is a vector of integers called *slots*, and each slot has an *owner*, such as a client. A search
+//! checks at most one user property, the *selected* property. That property needs two kinds of slots.
+//!
+//! A *ghost* is a flag that records something for the property only, such as whether a client believes that it holds a lock.
+//! A *status* records how far one *instance* of the property has got. A property with `for-each` has an instance for each value.
 
 use fencepost_language::program::properties::{Ghost, PropertyKind};
 use fencepost_semantics::next_state::Owner;
@@ -17,6 +23,7 @@ impl Allocator<'_> {
                 Ghost::Holds(client, _) => *client,
                 Ghost::At(thread, _) => program.client_of(*thread),
             };
+            // The argument 1 is the slot's maximum, so the slot is a flag.
             let slot = self.slot(ghost.name(program), 1, Owner::Client(client));
             self.layout.ghosts.insert(ghost.clone(), slot);
         }
@@ -27,7 +34,8 @@ impl Allocator<'_> {
             };
             let owner = instance.client.map_or(Owner::World, Owner::Client);
             let slot = match property.kind {
-                // A timer with a maximum of 0 would not be declared.
+                // This property requires a response within a deadline, so its status is a timer. The maximum is at least 1,
+                // because a timer with a maximum of 0 would not be declared.
                 PropertyKind::Response(Some(ticks)) => {
                     self.timer(name, TimerKind::Response, ticks.max(1), owner, Vec::new())
                 }

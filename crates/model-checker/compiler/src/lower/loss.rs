@@ -1,6 +1,13 @@
-//! Lowers message loss and duplication as a choice of the subset of messages that is spared.
+//! Generates the code that lets the network lose or duplicate messages.
 //!
-//! The first applicable rule is used. It costs one fault per transition, however many messages it hits.
+//! To *lower* is to translate into the compiler's intermediate representation: the methods here emit code that the search runs
+//! later, and an `Expr` is a value that is computed then.
+//!
+//! A message is *at risk* if the fault can apply to it. It is *hit* if it is lost or duplicated, and otherwise it is *spared*. The
+//! generated code chooses the subset of the messages at risk that is spared, and the search explores every choice.
+//!
+//! The model's *rules* say which messages can be hit, and a rule's *budget* limits how often that happens. The first applicable
+//! rule is used. It costs one fault per transition, however many messages it hits.
 
 use std::cmp::Reverse;
 
@@ -12,7 +19,10 @@ use super::builder::{Builder, Scratch};
 use crate::ir::{BinOp, Expr, FALSE, MAX_CHOICES, ZERO, sum};
 
 impl Builder<'_> {
-    /// `messages` has a server, and whether a message to or from it is at risk. Returns whether each is hit.
+    /// Emits the choice of the messages that a fault hits. Returns, for each message, an expression that says whether it is hit.
+    ///
+    /// Each entry of `messages` has a server, and says whether the message to or from that server is at risk. `what` is the kind
+    /// of fault, where `LossKind::Nothing` means that a request is duplicated.
     pub(super) fn lose(
         &mut self,
         thread: ThreadId,
@@ -25,12 +35,14 @@ impl Builder<'_> {
         let rules: Vec<_> = rules
             .filter(|(_, it)| it.service == service && it.what == what && it.budget != Some(0))
             .collect();
+        // The number of messages at risk.
         let count = sum(messages.iter().map(|it| &it.1));
         if rules.is_empty() || count == ZERO {
             return vec![FALSE; messages.len()];
         }
         let count = self.save(&count);
         let applicable = rules.iter().map(|(index, rule)| {
+            // A rule that has already been charged in this transition can be used again, even if its budget is now exhausted.
             let affordable = self
                 .scratch(Scratch::LossCharged(*index))
                 .get()
@@ -41,7 +53,9 @@ impl Builder<'_> {
                 .and(affordable)
         });
         let applicable: Vec<_> = applicable.collect();
+        // The number of messages at risk is known only during the search, so prepare a list of subsets for every possible number.
         let tables: Vec<_> = (0..=messages.len()).map(spared_subsets).collect();
+        // The position of the chosen subset in its list. Position 0 spares all messages, and so is not a fault.
         let choice = self.variable(0);
         self.first_match(&applicable, &mut |b, position| {
             let Some((rule, _)) = position.map(|it| rules[it]) else {
@@ -56,6 +70,7 @@ impl Builder<'_> {
             });
         });
         let spared = self.save(&count.select(tables.into_iter().map(|it| choice.get().select(it))));
+        // The bit of `spared` that belongs to the next message. Only messages at risk have a bit.
         let mut position = ZERO;
         let is_hit = |(server, at_risk): &(ServerId, Expr)| {
             let hit = self.save(
@@ -78,8 +93,10 @@ impl Builder<'_> {
     }
 }
 
-/// The subsets of `count` messages that can be spared, as bit masks, largest first. Of several messages at
-/// least one is spared. A count with too many subsets yields just enough of them for the choice to fail.
+/// Returns the subsets of `count` messages that can be spared, as bit masks, with the largest subset first.
+///
+/// If there are several messages, at least one of them is spared. If there would be more than `MAX_CHOICES` subsets, the result
+/// has only enough subsets to exceed that limit, so that the choice fails.
 fn spared_subsets(count: usize) -> Vec<i32> {
     let bits = count.min((MAX_CHOICES + 1).ilog2() as usize + 1);
     let mut subsets: Vec<i32> = (i32::from(count > 1)..1 << bits).collect();

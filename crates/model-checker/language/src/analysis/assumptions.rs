@@ -3,7 +3,8 @@
 use crate::program::{Expr, Program};
 
 impl Program {
-    /// One phrase for each assumption that the code implies and a verdict depends on.
+    /// Returns a phrase for each unrealistic assumption that the code implies and on which a verdict depends. The only such
+    /// assumption comes from `is up`, with which a server learns of another server's crash without any delay.
     #[must_use]
     pub fn assumptions(&self) -> Vec<String> {
         let mut sees_crashes = false;

@@ -1,10 +1,13 @@
-//! Where a thread that is blocked can still be paused to some effect.
+//! Finds the statements at which it matters whether a thread is paused, although the thread is only waiting.
+//!
+//! Pausing a blocked thread does not delay any step. But the annotation `indefinitely` marks a statement at which the holder of a
+//! lock may stay forever, as a leader does. The checks of progress accept this only while the holder is *healthy*, and a holder
+//! that is paused forever is not healthy.
 
 use crate::program::{Instruction, Pc, Program, ThreadId};
 
 impl Program {
-    /// Whether a thread can wait for ever at a statement that is marked `indefinitely`. A pause that begins there and
-    /// never ends makes its client unhealthy, although it delays no step.
+    /// Whether the thread can wait forever at position `pc`, and that statement is marked `indefinitely`.
     pub fn may_idle_as_holder(&self, thread: ThreadId, pc: Pc) -> bool {
         let is_endless = match self.thread_code(thread).lines.get(usize::from(pc)) {
             Some(Instruction::Call(call)) => call.within.is_none(),

@@ -1,9 +1,16 @@
-//! The expressions that are never an error of the model. Leaving out any other could hide an error.
+//! Recognises *infallible* expressions, whose evaluation can never cause a runtime error of the model.
+//!
+//! An example of such an error is an index that is `none` or out of range. A simplification of the model may leave out only
+//! infallible expressions, because leaving out any other expression could hide an error. The tests here are conservative: they
+//! return `false` for every form that they do not know to be safe.
+//!
+//! A *place* is a variable or a part of a variable. A *binder* is a variable that a construct such as `for any client c`
+//! introduces, and its *domain* is the set of values that it ranges over.
 
 use crate::program::{Base, Domain, Expr, Literal, PathStep, Place, Type};
 
 impl Expr {
-    /// Whether it has a value in every state. `binders` has the domains of the first locals, if they are bound variables.
+    /// Whether the expression has a value in every state. If the first local variables are binders, `binders` has their domains.
     pub(crate) fn is_infallible(&self, binders: &[Domain]) -> bool {
         self.subexpressions().all(|part| match part {
             Expr::Load(place)
@@ -26,7 +33,7 @@ impl Expr {
         })
     }
 
-    /// Whether it is infallible, and a variable of this type can take each of its values.
+    /// Whether the expression is infallible, and a variable of this type can take each of its values.
     pub(crate) fn fits(&self, ty: &Type) -> bool {
         let is_in_range = match (self, ty) {
             (Expr::Value(Literal::Number(number)), Type::Number { low, high, .. }) => {
@@ -41,7 +48,8 @@ impl Expr {
     }
 }
 
-/// Whether it is a constant or the rest of a timer, neither of which is `none`.
+/// Whether the expression is a constant number or the time that is left of a timer. Neither can be `none`, so comparing them
+/// cannot fail.
 fn is_time(expr: &Expr) -> bool {
     match expr {
         Expr::LeftOf(place) => matches!(place.ty, Type::Timer(_)),
@@ -55,6 +63,7 @@ impl Place {
         self.path.iter().all(|step| match step {
             PathStep::Field(_) => true,
             PathStep::Index(Expr::Caller | Expr::MeClient, domain) => *domain == Domain::Client,
+            // A variable is a safe index if it is a binder that ranges over exactly the table's indexes.
             PathStep::Index(Expr::Load(index), domain) => {
                 matches!(index.base, Base::Local(local) if binders.get(usize::from(local)) == Some(domain))
             }

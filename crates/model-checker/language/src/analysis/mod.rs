@@ -1,4 +1,7 @@
-//! Static analyses of a resolved [`Program`](crate::program::Program). Most are methods of it.
+//! Static analyses, which answer questions about a model's code without running it.
+//!
+//! They work on a [`Program`](crate::program::Program), in which names have been resolved and the code is a list of instructions.
+//! Most of the analyses are methods of that type.
 
 mod assumptions;
 pub(crate) mod capacity;

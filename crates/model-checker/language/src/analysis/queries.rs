@@ -1,10 +1,14 @@
-//! Small questions about code, for the wording of traces and the layout of states.
+//! Small questions about a model's code. The answers decide how a counterexample is worded, and what a state must store.
+//!
+//! A *service* is a group of servers that offer *operations* to clients. In a client's code, the annotation `want` begins an
+//! attempt to acquire a lock, and `hold` or `drop` ends the attempt.
 
 use crate::program::control_flow::reach;
 use crate::program::{Expr, Instruction, LockId, Pc, Program, Service, ServiceId, ThreadId};
 
 impl Program {
-    /// Whether the service has a lock and the operation compares a value with its caller.
+    /// Whether an operation looks like the question "do I still hold the lock?": its service has a lock, and it compares a value
+    /// with its caller. An *implicit* lock, which no server stores, does not count.
     #[must_use]
     pub fn asks_for_the_holder(&self, service: ServiceId, operation: u8) -> bool {
         let has_lock = self.locks.iter().any(|lock| lock.service == service);
@@ -14,7 +18,8 @@ impl Program {
         has_lock && !self.sharing.is_implicit() && compares
     }
 
-    /// Whether a thread's call can grant a lock, and follows a `want` for it that no `hold` or `drop` has ended.
+    /// Whether the instruction at `pc` is a request that tries to acquire the lock. The request must be able to grant the lock,
+    /// and must be reachable from a `want` for that lock without passing a `hold` or `drop` of it.
     #[must_use]
     pub fn is_in_attempt(&self, thread: ThreadId, pc: Pc, lock: LockId) -> bool {
         let lines = &self.thread_code(thread).lines;
@@ -24,7 +29,7 @@ impl Program {
             && reach(lines, &|line| *line == Instruction::Want(lock), &ends)[usize::from(pc)]
     }
 
-    /// Whether an internal action, fault or `on restart` of a service creates ids.
+    /// Whether a service uses `fresh id` in code that runs without a call: in an internal action, a fault or `on restart`.
     #[must_use]
     pub fn services_make_ids(&self) -> bool {
         let codes = self.services.iter().flat_map(Service::other_codes);

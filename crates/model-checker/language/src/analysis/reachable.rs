@@ -1,4 +1,7 @@
-//! The call graph: which code can run at all.
+//! Follows the call graph to find the code that can run at all.
+//!
+//! A *code* is one routine, such as a thread or an operation of a service. A service's *internal actions* (`acts`) and its faults
+//! run without being called. A fault with a *budget* of 0 can never happen.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +10,8 @@ use fencepost_document::collections::IntoTree;
 use crate::program::{CodeId, Instruction, Program};
 
 impl Program {
-    /// The code of clients, internal actions and allowed faults, and of their transitive callees.
+    /// Returns the routines of clients, internal actions, restarts and allowed faults, and all operations that they call, directly
+    /// or indirectly.
     pub fn reachable_codes(&self) -> BTreeSet<CodeId> {
         let mut roots: BTreeSet<CodeId> = self.threads.iter().map(|thread| thread.code).into_set();
         for client in &self.clients {
@@ -37,7 +41,7 @@ impl Program {
             .flat_map(|code| &self.codes[code].lines)
     }
 
-    /// This code and the operations that it calls, directly or not.
+    /// Returns these routines together with the operations that they call, directly or indirectly.
     pub fn with_callees(&self, mut codes: BTreeSet<CodeId>) -> BTreeSet<CodeId> {
         let mut todo: Vec<CodeId> = codes.iter().copied().collect();
         while let Some(code) = todo.pop() {

@@ -1,18 +1,22 @@
-//! Why a call has failed. Code that tests this has a local for it, which each of its calls assigns.
+//! Decides when a call to a service has ended, and why it has failed.
+//!
+//! A call can go to several servers, and succeeds if at least `enough` of them respond positively. A negative response means that
+//! the server has rejected the request. A model can test the reason for a failure with `call was refused` and `call timed out`. A
+//! routine that does so gets a hidden local variable for the reason, which each of its calls assigns.
 
 use crate::program::{Call, Place, ReplyMode, Type};
 
-/// Why a call has too few positive answers. The discriminants are the positions of the words in `Failure::ty`.
+/// Why a call has too few positive responses. The discriminants are the positions of the words in `Failure::ty`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Failure {
-    /// The call has its answers, and some are negative.
+    /// The call has received the responses that it waits for, and some of them are negative.
     Refused,
     /// The call has not yet received all the responses that it waits for.
     TimedOut,
 }
 
 impl Failure {
-    /// The type of the local. Its value is `none` unless the last call has failed.
+    /// The type of the hidden local variable. Its value is `none` unless the last call has failed.
     pub(crate) fn ty() -> Type {
         Type::Choice {
             words: ["refused", "timed out"].map(String::from).into(),
@@ -22,18 +26,20 @@ impl Failure {
 }
 
 impl Call {
-    /// The places that it assigns: its results, and then its failure.
+    /// The variables that the call assigns: first its results, and then the reason for its failure.
     pub fn destinations(&self) -> impl Iterator<Item = &Place> {
         self.results.iter().chain(&self.failure)
     }
 
-    /// Whether it waits for further answers even if they cannot be enough.
+    /// Whether the call keeps waiting for responses even when it can no longer get enough positive responses.
     #[must_use]
     pub fn waits_for_all(&self) -> bool {
         matches!(self.answer, ReplyMode::Count | ReplyMode::Each)
     }
 
-    /// Whether the positive answers are enough, or the outstanding ones cannot change the result.
+    /// Whether the call can end, given the numbers of positive responses and of responses that are still outstanding. It can end
+    /// if it has enough positive responses or nothing is outstanding. Unless it waits for all, it also ends once it cannot
+    /// succeed.
     #[must_use]
     #[inline]
     pub fn is_decided_by(&self, positive: usize, outstanding: usize) -> bool {
@@ -43,7 +49,8 @@ impl Call {
             || !self.waits_for_all() && positive + outstanding < enough
     }
 
-    /// The failure, given how many of the called servers have answered yes, no, and not at all.
+    /// Returns the reason for the call's failure, given how many servers have responded positively, negatively and not at all.
+    /// Returns `None` if the call has succeeded, or if it is decided without any negative response.
     #[must_use]
     pub fn failure_of(&self, positive: usize, negative: usize, silent: usize) -> Option<Failure> {
         if positive >= usize::from(self.enough) {

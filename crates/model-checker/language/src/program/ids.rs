@@ -1,8 +1,12 @@
-//! The ids of a program's parts. Each is a position in one list of [`Program`](super::Program), and indexes no other.
+//! The ids of a program's parts, such as its clients and locks.
+//!
+//! An id is a position in one list of [`Program`](super::Program). Each list has its own id type, so that an id cannot be used as
+//! an index into the wrong list.
 
 use std::fmt;
 use std::ops::Add;
 
+// `Name(u8) into A, B;` defines an id type that wraps a `u8`, and that converts to the integer types `A` and `B`.
 macro_rules! ids {
     ($($(#[$doc:meta])* $id:ident($number:ty) into $($wider:ty),*;)*) => {$(
         $(#[$doc])*

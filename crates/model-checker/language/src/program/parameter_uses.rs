@@ -2,17 +2,21 @@
 //!
 //! The instructions cannot show this, because they contain only the parameters' values, and omit the code that those values turn
 //! off.
+//!
+//! A *parameter* is a setting of the model that the user can change, for example with `--set`. A *code* is one routine, such as a
+//! thread or an operation. A variable is identified by `source`, the index of the source text that it belongs to, and by its
+//! `Base`.
 
 use std::collections::BTreeSet;
 
 use super::{Base, CodeId, Expr, Instruction, Literal, Variable};
 
-/// Tells a constant that a parameter may control from one that is fixed in the text.
+/// Distinguishes a variable that is constant only for the current parameters from a variable that is constant for all parameters.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ParameterUses {
-    /// The codes that name a parameter.
+    /// The routines that mention a parameter.
     pub(crate) codes: BTreeSet<CodeId>,
-    /// The variables whose initial value names one.
+    /// The names of the variables whose initial value mentions a parameter.
     pub(crate) initialised: BTreeSet<String>,
     assignments: Vec<Assignment>,
 }
@@ -22,12 +26,13 @@ pub struct ParameterUses {
 struct Assignment {
     source: u16,
     base: Base,
-    /// The value, if it is a literal in a code without parameters.
+    /// The assigned value, if it is a literal in a routine that does not mention a parameter.
     literal: Option<Literal>,
 }
 
 impl ParameterUses {
-    /// Records the assignments of a line. [`ParameterUses::codes`] must already have its code, if that belongs there.
+    /// Records the assignments of an instruction. If its routine mentions a parameter, the routine must already be in
+    /// [`ParameterUses::codes`].
     pub(crate) fn record(&mut self, code: CodeId, source: u16, line: &Instruction) {
         let literal = match line {
             Instruction::Set(_, Expr::Value(value)) if !self.codes.contains(&code) => Some(value),
@@ -43,7 +48,7 @@ impl ParameterUses {
         }
     }
 
-    /// Whether other parameters could give a variable another value than its initial one.
+    /// Whether other values of the parameters could give the variable a value that differs from its current initial value.
     pub(crate) fn may_control(&self, source: u16, base: Base, variable: &Variable) -> bool {
         self.initialised.contains(&variable.name)
             || self.assignments.iter().any(|assignment| {

@@ -1,18 +1,23 @@
-//! Network partitions: the possible two-way splits, and which machines they can separate.
+//! Network partitions: the ways to split the machines into two sides, and which machines a partition can separate.
+//!
+//! A *machine* is either a server of a service, or a *node*, on which clients run. The *adversary* is the list of faults that the
+//! model allows. Its `PartitionRule` lists the machines that can be separated in the field `of`.
 
 use fencepost_document::collections::OrderBy;
 
 use crate::program::{Adversary, CodeId, Machine, PartitionRule, Program, ServiceId, ThreadId};
 
-/// The maximum number of separable machines, since every split is explored.
+/// The maximum number of machines that a partition rule can list. The search explores every split, and their number doubles with
+/// each machine.
 pub const MOST_APART: usize = 8;
 
 impl PartitionRule {
-    /// All splits, each given by its smaller side, in order of size. An even split is listed once
-    /// for each side.
+    /// Returns all splits, each given by its smaller side, in order of size. A split into equal halves is listed once for each
+    /// side.
     #[must_use]
     pub fn ways(&self) -> Vec<Vec<Machine>> {
         let members = 0..self.of.len();
+        // `set` is a bit mask of positions in `self.of`.
         let side = |set: u32| -> Vec<Machine> {
             let is_in = |at: &usize| set >> at & 1 == 1;
             members
@@ -31,14 +36,14 @@ impl PartitionRule {
 }
 
 impl Adversary {
-    /// The rule about partitions, if there can be any.
+    /// The rule for partitions, or `None` if no partition can happen.
     #[must_use]
     #[inline]
     pub fn partitions(&self) -> Option<&PartitionRule> {
         self.partition.as_ref().filter(|rule| rule.count != Some(0))
     }
 
-    /// Whether these two can be separated.
+    /// Whether a partition can put these two machines on different sides.
     #[must_use]
     pub fn can_separate(&self, one: Machine, other: Machine) -> bool {
         let has = |rule: &PartitionRule| rule.of.contains(&one) && rule.of.contains(&other);
@@ -47,13 +52,14 @@ impl Adversary {
 }
 
 impl Program {
-    /// The machine where a thread runs or a message was sent.
+    /// The machine on which a thread runs. If the id stands for a message in flight, this is the machine that sent the message.
     #[must_use]
     pub fn home(&self, thread: ThreadId) -> Machine {
         self.origin(self.sent_by(thread))
     }
 
-    /// Whether the code is a service-wide action or fault of a service with several servers.
+    /// Whether the service has several servers, and the code is an action or a fault that runs once for the whole service instead
+    /// of on each server.
     #[must_use]
     pub fn is_of_all_servers(&self, service: ServiceId, code: CodeId) -> bool {
         let known = &self.services[service];

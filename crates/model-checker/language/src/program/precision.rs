@@ -1,4 +1,6 @@
-//! Shortens times to the digits that tell the events of an execution apart.
+//! Rounds the times in a report, and keeps just enough digits to distinguish the events of an execution.
+//!
+//! All times are in nanoseconds. An *instant* is a time at which an event happens.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,9 +14,12 @@ pub struct Precision {
 }
 
 impl Precision {
-    /// Rounds to milliseconds, and more finely where two instants would otherwise be equal.
+    /// Chooses the rounding for these instants. They are rounded to milliseconds, and more finely where two instants would
+    /// otherwise look equal.
     pub fn of(all: BTreeSet<u64>) -> Precision {
         let (all, mut instants) = (Vec::from_iter(all), BTreeMap::new());
+        // Instants that follow each other within a millisecond form a group. The group's unit shrinks until all its instants round
+        // to different values.
         for close in all.chunk_by(|one, next| next - one < MILLISECOND) {
             let mut unit = coarsest_unit(close[close.len() - 1]);
             while close
@@ -28,7 +33,7 @@ impl Precision {
         Precision { instants }
     }
 
-    /// Whether one of its instants is not shown exactly.
+    /// Whether rounding changes any of the instants.
     pub fn changes_instants(&self) -> bool {
         self.instants.iter().any(|(exact, shown)| exact != shown)
     }
@@ -43,7 +48,8 @@ impl Precision {
     }
 }
 
-/// A millisecond, or less to keep three digits.
+/// The largest unit to which this time is rounded: a millisecond, or a smaller power of ten if that is needed to keep three
+/// significant digits.
 fn coarsest_unit(time: u64) -> u64 {
     MILLISECOND.min(10_u64.pow(time.max(100).ilog10() - 2))
 }

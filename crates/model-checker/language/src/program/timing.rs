@@ -1,6 +1,7 @@
-//! The durations of a timed program: one that sets `time.step` and runs in continuous time.
+//! The durations of a *timed* program, which is a program that sets `time.step` and runs in continuous time.
 //!
-//! Wherever a tick program has a number of ticks, a timed program has an index into [`Timing::durations`].
+//! Other programs count time in whole *ticks*. Wherever such a program has a number of ticks, a timed program has an index into
+//! [`Timing::durations`], which is stored in the same type, `Ticks`.
 
 pub use fencepost_document::duration::{MAX_DURATION, Nanos};
 use fencepost_document::wording::counted;
@@ -12,18 +13,19 @@ use crate::program::{Program, Ticks, Type};
 /// The highest index of a duration.
 pub const MAX_DURATIONS: Ticks = 200;
 
-/// The step bound and the duration table.
+/// The longest time that a step can take, and the table of the program's durations.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Timing {
-    /// The longest time that a ready thread takes for its next step. Positive.
+    /// The longest time that a ready thread takes for its next step. It is always positive.
     pub step: Nanos,
     /// The distinct durations of the program. The first is 0.
     pub durations: Vec<Nanos>,
-    /// The longest of them that the model states, without the results of arithmetic on variables.
+    /// The longest duration that the model states. Durations that result from arithmetic on variables do not count.
     pub longest_stated: Nanos,
-    /// What its instants are compared with.
+    /// What the program compares its instants with. An *instant* is a stored reading of a clock.
     pub stamps: Stamps,
-    /// How the texts about a trace round its times. Without it they are exact. No search reads it.
+    /// How the report of an execution rounds times. If this is `None`, times are printed exactly. The search does not read this
+    /// field.
     pub precision: Option<Precision>,
 }
 
@@ -46,18 +48,18 @@ impl Timing {
     }
 }
 
-/// The key of the step bound. The resolver receives it as a parameter of this name.
+/// The key that sets the longest time of a step. The resolver receives the value as a parameter with this name.
 pub const STEP_KEY: &str = "time.step";
 
 impl Type {
-    /// Whether its values are indexes into [`Timing::durations`].
+    /// Whether the values of this type are indexes into [`Timing::durations`].
     pub fn is_duration(&self) -> bool {
         matches!(self, Type::Duration { .. })
     }
 }
 
 impl Program {
-    /// One of its times in words: `3 ticks` or `30 s`.
+    /// Formats a time of this program for a message, as in `3 ticks` or `30 s`.
     pub fn describe_time(&self, time: Ticks) -> String {
         match &self.timing {
             Some(timing) => fencepost_document::duration::format(timing.duration(time)),

@@ -1,4 +1,7 @@
-//! Lowers `call was refused` and `call timed out` to tests of a local, which every call of the routine assigns.
+//! Translates the conditions `call was refused` and `call timed out`.
+//!
+//! Both conditions refer to the last call of the current routine, which is a thread or a handler. They become tests of a hidden
+//! local variable, which every call of the routine assigns. The variable is created only when the first such condition is found.
 
 use super::lower::{Lower, Typed};
 use crate::program::call_failure::Failure;
@@ -6,7 +9,9 @@ use crate::program::{Expr, Literal};
 use crate::syntax::ast::Span;
 
 impl Lower<'_, '_> {
+    /// Returns the condition that the last call has failed for this reason.
     pub(super) fn has_call_failed(&mut self, failure: Failure, span: &Span) -> Typed {
+        // Only the code of a client has a `kind`.
         if self.context.kind().is_none() {
             self.report
                 .error(span, "only the code of a client can test why a call failed")
@@ -16,11 +21,13 @@ impl Lower<'_, '_> {
         Typed::yes_no(self.call_failure_is(Literal::Choice(failure as u8), span))
     }
 
-    /// The condition that the last call, which is to one server, has a positive answer.
+    /// Returns the condition that the last call, which goes to one server, has a positive response.
     pub(super) fn has_call_succeeded(&mut self, span: &Span) -> Expr {
         self.call_failure_is(Literal::None, span)
     }
 
+    /// Returns the condition that the hidden variable has this value. The first use creates the variable, and records `span` for
+    /// the error in `record_call_failures`.
     fn call_failure_is(&mut self, value: Literal, span: &Span) -> Expr {
         let place = match &self.call_failure {
             Some((place, _)) => place.clone(),
@@ -34,7 +41,7 @@ impl Lower<'_, '_> {
         Expr::Is(Box::new(Expr::Load(place)), Box::new(Expr::Value(value)))
     }
 
-    /// Makes all calls of a finished routine assign the local, if it has one.
+    /// Makes all calls of a finished routine assign the hidden variable, if the routine has that variable.
     pub(super) fn record_call_failures(&mut self) {
         let Some((place, first_test)) = &self.call_failure else {
             return;
@@ -44,7 +51,8 @@ impl Lower<'_, '_> {
             call.failure = Some(place.clone());
             has_call = true;
         }
-        // A type that is not inferred yet, or another error, may have left the call out.
+        // A call may be missing only because its type is not inferred yet (`quiet`), or because of another error. Do not report
+        // anything in those cases.
         if !(has_call || self.report.quiet || self.report.has_failed) {
             self.report
                 .error(first_test, "this tests why a call failed, but there is no call")

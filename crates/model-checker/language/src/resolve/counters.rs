@@ -1,4 +1,8 @@
-//! The errors for code that takes a counter for a number.
+//! Reports the errors for code that uses a counter as if it were a number.
+//!
+//! A *counter*, such as a fencing token, can grow without limit. To keep the number of states finite, the search normally stores
+//! only the order of the counters, and not their values. Code can therefore only copy a counter, compare it, or increment it with
+//! `raise`.
 
 use fencepost_document::help::Help;
 
@@ -17,6 +21,7 @@ pub(super) const COUNTER_IS_A_TYPE: &str =
      `raise last`";
 
 impl Lower<'_, '_> {
+    /// Whether the expression is a counter. This only tries translating the expression, to learn its type.
     pub(super) fn is_counter(&mut self, expr: &SpannedExpr) -> bool {
         !self.has_call(expr)
             && matches!(
@@ -25,6 +30,8 @@ impl Lower<'_, '_> {
             )
     }
 
+    /// Reports arithmetic on a counter. If the operation is an addition (`is_sum`), the help suggests `raise`, except in a
+    /// property, which cannot contain statements.
     pub(super) fn reject_counter_arithmetic(&mut self, counter: &SpannedExpr, is_sum: bool) {
         let name = self.written(&counter.span);
         let help = if is_sum && self.context != Context::Property {
@@ -35,7 +42,8 @@ impl Lower<'_, '_> {
         self.report.error(&counter.span, TITLE).help(help);
     }
 
-    /// Reports `target = counter + 1`, and returns whether that is the assignment.
+    /// Reports an error if the assignment adds a positive constant to a counter, as in `target = counter + 1`. Returns whether it
+    /// has reported the error.
     pub(super) fn rejects_increment(&mut self, target: &SpannedExpr, value: &SpannedExpr) -> bool {
         let Expr::Binary(left, operator, right) = &value.node else {
             return false;

@@ -1,4 +1,8 @@
-//! The error for a variable or duration that has no bound, because its range grows in every pass of type inference.
+//! Reports the error for a variable or a duration whose range does not have a bound.
+//!
+//! The range of an undeclared local variable is inferred from the values that are assigned to it. The resolver goes over the code
+//! in repeated *passes* until no range changes. With a line such as `n = n + 1`, the range grows in every pass, so inference never
+//! finishes. A line that computes a variable from itself is called a *recurrence*.
 
 use fencepost_document::help::{Change, Help};
 use fencepost_document::wording::quoted;
@@ -11,9 +15,10 @@ use crate::syntax::ast::Span;
 /// A line that has widened a range in the current pass.
 #[derive(Default)]
 pub(super) struct Growth {
+    /// The index of the source text that contains the line.
     pub source: Option<u16>,
     pub span: Span,
-    /// `None` for the length of a timer or a lease.
+    /// The local variable whose range has grown, or `None` if the length of a timer or a lease has grown.
     pub local: Option<GrowingLocal>,
 }
 
@@ -25,7 +30,8 @@ pub(super) struct GrowingLocal {
 }
 
 impl Growth {
-    /// Whether the line computes a local from itself. Other ranges may only grow with that one.
+    /// Whether the line computes a local variable from itself. Other ranges may be growing only because they depend on that
+    /// variable.
     pub(super) fn is_recurrence(&self) -> bool {
         let local = self.local.as_ref();
         local.is_some_and(|local| local.recurrence.is_some())

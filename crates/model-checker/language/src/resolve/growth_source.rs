@@ -1,4 +1,8 @@
 //! Records the line at which an inferred range grows, so that the error in `growth` can show it.
+//!
+//! The resolver infers the ranges of undeclared variables and the lengths of timers in repeated passes over the code. If a range
+//! never stops growing, the error can show only one line, which is kept in `env.growing`. A *recurrence*, which computes a
+//! variable from itself as in `n = n + 1`, is preferred, because other ranges may grow only as its consequence.
 
 use super::env::Variable;
 use super::growth::{GrowingLocal, Growth};
@@ -33,6 +37,7 @@ impl Lower<'_, '_> {
             .subexpressions()
             .any(|part| matches!(part, Expr::Load(place) if place.base == found.place.base));
         let earlier = self.env.growing.as_ref();
+        // Keep the line that was recorded earlier, unless only the new line is a recurrence.
         if earlier.is_none_or(|earlier| is_recurrence && !earlier.is_recurrence()) {
             self.env.growing = Some(Growth {
                 source: self.report.source,
@@ -40,6 +45,7 @@ impl Lower<'_, '_> {
                 local: Some(GrowingLocal {
                     name: name.clone(),
                     ty: ty.clone(),
+                    // The error quotes the value only if the whole variable is assigned, and not one of its fields or entries.
                     recurrence: (is_recurrence && found.parts.is_empty())
                         .then(|| self.written(value_span).to_string()),
                 }),

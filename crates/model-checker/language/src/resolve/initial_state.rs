@@ -1,4 +1,7 @@
 //! Limits the number of initial states that `= any` declarations produce.
+//!
+//! A variable that is declared with `= any` can start with any value of its type, and the search begins from every combination of
+//! these values. Each server or client that *owns* a copy of the variable multiplies the number of combinations.
 
 use fencepost_document::wording::quoted;
 
@@ -7,10 +10,10 @@ use super::env::{Env, VariableEnv, declared, initial_value_count, members};
 use super::size::owners;
 use crate::program::{Literal, Type};
 
-/// All initial states are explored.
+/// The most initial states that a model can have. There is a limit because the search explores all of them.
 const MAX_INITIAL_STATES: usize = 65_536;
 
-/// Reports the variable that exceeds the limit.
+/// Reports an error at the first variable with which the number of initial states exceeds the limit.
 pub(super) fn too_many(env: &Env<'_>, report: &mut Diagnostics) {
     let mut count = 1usize;
     for (source, variable, declared) in declared(env) {
@@ -37,6 +40,7 @@ fn too_many_with(declared: &VariableEnv, report: &mut Diagnostics) {
         .help("use `= any` on fewer variables, or give them fewer values");
 }
 
+/// The number of values with which one copy of a variable can start. The entries of a table start independently of each other.
 fn initial_states(env: &Env<'_>, ty: &Type, initial: &Literal) -> usize {
     match (ty, initial) {
         (Type::Table(domain, of), Literal::Each(each)) => {

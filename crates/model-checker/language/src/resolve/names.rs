@@ -1,4 +1,4 @@
-//! The names that a declaration cannot have.
+//! Rejects a declaration whose name is a reserved word, or is already the name of one of the model's parameters.
 
 use fencepost_document::wording::{listed, quoted};
 
@@ -6,12 +6,13 @@ use super::declaration::Parameter;
 use super::diagnostics::Diagnostics;
 use crate::syntax::ast;
 
+/// The words that stand for a built-in value or type.
 pub(super) const RESERVED: [&str; 16] = [
     "all", "any", "caller", "majority", "me", "no", "nobody", "none", "now", "others", "yes",
     "client", "server", "id", "counter", "timer",
 ];
 
-/// Checks that a name is neither reserved nor a parameter.
+/// Returns whether the name is allowed. Reports an error if it is reserved or is the name of a parameter.
 pub(super) fn check_name(
     name: &ast::Name,
     parameters: &[&Parameter],

@@ -1,6 +1,7 @@
-//! Resolves a server that code names by its number: `lock[2]`, or a constant where a server is expected.
+//! Resolves a server that code names by its number: `lock[2]`, or a constant where a server is expected. Numbers start at 1.
 //!
-//! The result is a literal, which excludes the servers from symmetry reduction.
+//! The result is a literal. The servers of that service are then no longer interchangeable, so they are excluded from *symmetry
+//! reduction*, which merges states that differ only in the order of identical servers.
 
 use super::lower::{Context, Lower, Typed};
 use super::type_exprs::server_literal;
@@ -17,13 +18,13 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// `service[index]`.
+    /// Resolves the expression `service[index]`.
     pub(super) fn numbered_server(&mut self, service: ServiceId, index: &SpannedExpr) -> Typed {
         self.expected(index, &Type::Server(service))
             .unwrap_or_else(Typed::unknown)
     }
 
-    /// Converts a constant number to a server if one is expected.
+    /// Converts a constant number to a server if the expected type is a server. Returns any other expression unchanged.
     pub(super) fn as_server_if_expected(
         &mut self,
         expr: &SpannedExpr,
@@ -38,10 +39,12 @@ impl Lower<'_, '_> {
         else {
             return typed;
         };
+        // Record that the property distinguishes the servers of this service.
         if self.context == Context::Property {
             self.global().named.servers.insert(service);
         }
-        // The parameters may exclude a line together with its server.
+        // `dead` means that the parameters turn this line off. They may also have removed the server that the line names, so use
+        // server 1, which always exists.
         let number = if self.dead { 1 } else { *number };
         match server_literal(self.env, service, number, &expr.span, self.report) {
             Some(server) => Typed::new(Expr::Value(server), Type::Server(service)),
@@ -49,6 +52,8 @@ impl Lower<'_, '_> {
         }
     }
 
+    /// Returns the help for code that does not name a server correctly. In a client's code, the help also explains how each client
+    /// can have its own server.
     pub(super) fn how_to_name_a_server(&self, service: ServiceId) -> String {
         let name = self.env.services[usize::from(service)].name;
         let help = format!("name a server by a constant, as in `{name}[1]`");

@@ -1,4 +1,8 @@
 //! Counts the values in a type and in the whole state, and reports a model that exceeds the limits in `syntax/limits.rs`.
+//!
+//! A *routine* (or *code*) is the body of one thread, handler or operation. A *node* is a machine on which clients run. A *link*
+//! holds the messages in flight on one connection. Before each error, `report.source` is set to the source text that the error's
+//! span refers to.
 
 use super::diagnostics::{Diagnostics, head};
 use super::env::{Env, Variable, declared, innermost, members};
@@ -6,10 +10,11 @@ use crate::program::{CodeId, Program, ServiceId, Type};
 use crate::syntax::ast::Item;
 use crate::syntax::limits;
 
-/// The number of values in a variable of this type, saturating.
+/// The number of single values that a variable of this type consists of. The result saturates instead of overflowing.
 pub(super) fn values(env: &Env<'_>, ty: &Type) -> usize {
     match ty {
         Type::Table(domain, entry) => values(env, entry).saturating_mul(members(env, domain)),
+        // A queue or a set counts one extra value, for its length.
         Type::Queue(member, capacity) | Type::Set(member, capacity) => values(env, member)
             .saturating_mul(usize::from(*capacity))
             .saturating_add(1),
@@ -22,7 +27,8 @@ pub(super) fn values(env: &Env<'_>, ty: &Type) -> usize {
     }
 }
 
-/// Reports the first service, thread or node that is one too many. Every valid client has a thread.
+/// Reports the first service, thread or node that exceeds its limit. Clients do not need a check of their own, because every valid
+/// client has a thread.
 pub(super) fn check_machines(env: &Env<'_>, report: &mut Diagnostics) {
     let decl = env.decl;
     if let Some(service) = decl.services.get(limits::SERVICES.max) {
@@ -52,6 +58,7 @@ pub(super) fn check_machines(env: &Env<'_>, report: &mut Diagnostics) {
 pub(super) fn check_promises(env: &Env<'_>, program: &Program, report: &mut Diagnostics) {
     let mut total = 0;
     for (source, variable, declared) in declared(env) {
+        // A lock whose longest lease is 0 is not counted.
         if let Type::Grant(first) = innermost(&declared.ty)
             && program.locks[*first].longest != Some(0)
         {
@@ -78,6 +85,7 @@ pub(super) fn count_versions(env: &Env<'_>, program: &mut Program, report: &mut 
             return;
         }
     }
+    // Convert a copy, so that the limits are checked even if the search keeps the original program.
     let mut counted = program.clone();
     if let Err((source, span)) = counted.count_versions() {
         report.source = Some(source);
@@ -132,6 +140,7 @@ pub(super) fn check_state(env: &Env<'_>, program: &Program, report: &mut Diagnos
 
 /// How many copies of a routine's local variables can exist at once.
 fn activations(program: &Program, code: CodeId) -> usize {
+    // An operation that can wait has a copy for each request that may be waiting in it at the same time.
     for (id, service) in program.services.iter_enumerated() {
         if service
             .operations
@@ -143,6 +152,7 @@ fn activations(program: &Program, code: CodeId) -> usize {
                 .links
                 .iter()
                 .filter(|link| link.service == id);
+            // `room` is the number of messages that a link can hold.
             let in_flight: usize = links.map(|link| usize::from(link.room)).sum();
             return in_flight.max(program.threads.len() * usize::from(service.servers));
         }

@@ -1,5 +1,8 @@
-//! Flow-insensitive effect summaries: what a routine may read, write or release, and whether it
-//! waits.
+//! Summarises what a routine, such as an operation of a service, may read, write or release, and whether it may wait.
+//!
+//! A summary ignores control flow: an instruction counts if it occurs anywhere in the routine. Only reads and writes of *protected
+//! values* are listed. These are the `data` variables, whose accesses the built-in properties track. A *place* is a variable or a
+//! part of a variable, such as an entry of a table.
 
 use std::collections::BTreeSet;
 
@@ -11,9 +14,10 @@ use crate::program::{Base, Code, DataId, DataPlace, Expr, Instruction, LockId, P
 pub(super) struct Summary {
     pub can_write: Vec<DataId>,
     pub can_read: Vec<DataId>,
+    /// The locks that the routine may release.
     pub can_clear: Vec<LockId>,
     pub waits: bool,
-    /// The protected place that it reads, if it reads exactly one.
+    /// The protected place that the routine reads, if it reads exactly one place.
     pub reads: Option<DataPlace>,
 }
 
@@ -50,10 +54,13 @@ pub(super) fn summary(lines: &[Instruction], env: &Env<'_>) -> Summary {
     }
 }
 
+/// Returns all locks that a place of type `grant` can refer to. The entries of a table of grants are separate locks with
+/// consecutive ids, starting at `first`.
 fn locks_of(place: &Place, env: &Env<'_>) -> Vec<LockId> {
     let Type::Grant(first) = place.ty else {
         return Vec::new();
     };
+    // The last index of a `shared grant` selects one of the lock's holders, and not a lock, so it is left out.
     let indices = place.path.len() - usize::from(env.sharing.is_shared(first));
     let count: usize = place.path[..indices]
         .iter()
@@ -67,7 +74,8 @@ fn locks_of(place: &Place, env: &Env<'_>) -> Vec<LockId> {
         .collect()
 }
 
-/// Whether an action accesses per-server state.
+/// Whether an action runs on each server separately, instead of once for the whole service. That is the case if its condition or
+/// its code uses `me`, or state of which each server has its own copy.
 pub(super) fn is_of_each_server(
     condition: Option<&Expr>,
     code: &Code,

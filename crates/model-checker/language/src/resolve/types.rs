@@ -1,4 +1,9 @@
-//! Type compatibility, optional types, default values and type names for messages.
+//! Rules for the types of the model language: which types are compatible, which can be `none`, their default values, and their
+//! names in messages.
+//!
+//! Some of the types are specific to Fencepost. A *choice* is an enumeration of words. A *counter* is an unbounded number, such as
+//! a fencing token, and an *instant* is a reading of a clock. A *grant* is a server's record of which client has a lock. `Data` is
+//! a value that a lock protects, `Copy` is a snapshot of such a value, and `Version` is its version number.
 
 use fencepost_document::wording::listed;
 
@@ -12,6 +17,7 @@ pub(super) enum Ty {
     Unknown,
     /// The word `none` or `nobody`, which belongs to many types.
     None,
+    /// The expression has this type.
     Is(Type),
 }
 
@@ -32,7 +38,7 @@ pub(super) fn number(low: i32, high: i32) -> Type {
     }
 }
 
-/// The values of a type, if they can be enumerated.
+/// Returns the set of a type's values, if they can be enumerated, as they must be for the indexes of a table.
 pub(super) fn as_domain(ty: &Type) -> Option<Domain> {
     Some(match ty {
         Type::Client => Domain::Client,
@@ -72,7 +78,7 @@ pub(super) fn contains_timer(ty: &Type) -> bool {
     contains(ty, &|it| matches!(it, Type::Timer(_)))
 }
 
-/// Whether `source` is assignable to `target`, ignoring ranges.
+/// Whether `source` is assignable to `target`, ignoring ranges. A grant can be read and assigned as the client that has it.
 pub(super) fn is_assignable(target: &Type, source: &Type) -> bool {
     match (target, source) {
         (Type::Number { .. }, Type::Number { .. })
@@ -135,7 +141,8 @@ pub fn can_be_none(ty: &Type) -> bool {
     }
 }
 
-/// The help for code that needs a value of this type, and may have `none`. Loading and the search give the same advice.
+/// Returns the help for code that needs a value of this type, but may get `none`. Errors during loading and errors during the
+/// search both use this help.
 #[must_use]
 pub fn how_to_avoid_none(ty: &Type) -> Option<&'static str> {
     match ty {
@@ -157,6 +164,7 @@ pub fn how_to_avoid_none(ty: &Type) -> Option<&'static str> {
     }
 }
 
+/// Returns the type that also allows `none`. Only numbers, durations and choices change.
 pub(super) fn optional(ty: &Type) -> Type {
     let mut ty = ty.clone();
     if let Type::Number { optional, .. }
@@ -168,6 +176,7 @@ pub(super) fn optional(ty: &Type) -> Type {
     ty
 }
 
+/// The value with which a variable of this type starts if its declaration does not give a value.
 pub(super) fn initial(ty: &Type) -> Literal {
     match ty {
         Type::Number { low, optional, .. } => match optional {

@@ -14,7 +14,8 @@ use crate::program::Type;
 use crate::syntax::ast::Span;
 
 impl Lower<'_, '_> {
-    /// Records the first assignment of an implicit local.
+    /// Records the first assignment to an undeclared local variable. The other names that are visible there are recorded too, so
+    /// that the error can suggest the name that was probably meant.
     pub(super) fn assigns(&mut self, name: &str, found: &ResolvedPlace, span: &Span) {
         let Some(variable @ Variable::Local(..)) = &found.variable else {
             return;
@@ -44,6 +45,7 @@ impl Lower<'_, '_> {
     }
 }
 
+/// Reports each local variable and each declared variable that no code reads.
 pub(super) fn unread(env: &Env<'_>, report: &mut Diagnostics) {
     for (variable, assigned) in &env.assigned {
         if !env.read.contains(variable) {
@@ -72,6 +74,7 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
         .error(&assigned.span, title)
         .depends_on(Dependency::AllCode)
         .label("this name is not declared, so it is a new local variable");
+    // Whether another routine in the same source text assigns a local variable with the same name.
     let is_elsewhere = env.assigned.iter().any(|(other, known)| {
         known.source == assigned.source
             && matches!(other, Variable::Local(one, other) if one != code && other == name)

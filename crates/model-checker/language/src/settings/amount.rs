@@ -1,16 +1,21 @@
-//! Exact arithmetic on numbers and durations, with dimension checking. Code and TOML values share it.
+//! Exact arithmetic on numbers and durations, for expressions such as `ttl / 3`. It is used both for a model's code and for its
+//! TOML values.
+//!
+//! The *dimension* of a value says whether it is a plain number or a duration. An operation whose dimensions do not fit, such as
+//! adding a number to a duration, is an error.
 
 use std::fmt;
 
 use fencepost_document::duration::{self, Nanos};
 use fencepost_document::fraction::Fraction;
 
-/// The value of an arithmetic expression. Only a final result is rounded, or has to be whole.
+/// The value of an arithmetic expression. Intermediate results are exact fractions. Only the final result is rounded, or has to be
+/// a whole number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Amount {
     /// A number without a unit.
     Number(Fraction),
-    /// Nanoseconds.
+    /// A duration, in nanoseconds.
     Duration(Fraction),
 }
 
@@ -38,11 +43,13 @@ impl Amount {
     pub fn apply(self, sign: &str, other: Amount) -> Result<Amount, String> {
         use Amount::{Duration, Number};
         let zero = Amount::number(0);
+        // `dimension` is the constructor of the result: `Number` or `Duration`.
         let dimension = match (self, sign, other) {
             (Number(_), _, Number(_)) | (Duration(_), "/", Duration(_)) => Number,
             (Duration(_), "+" | "-", Duration(_))
             | (Duration(_), "*" | "/", Number(_))
             | (Number(_), "*", Duration(_)) => Duration,
+            // The number 0 does not need a unit, so it can be combined with a duration.
             (_, "+" | "-", _) if self == zero || other == zero => Duration,
             (_, "+" | "-", _) => {
                 return Err(format!("in {self} {sign} {other}, one side has no unit"));
@@ -77,7 +84,8 @@ impl fmt::Display for Amount {
     }
 }
 
-/// Why a result cannot be used as a whole number, as a sentence without a final stop.
+/// Explains why a result cannot be used as a whole number, in a sentence without a final stop. `is_quotient` says whether to
+/// describe the value as a division.
 pub fn not_whole(value: Fraction, is_quotient: bool) -> String {
     match value.terms() {
         (dividend, divisor) if is_quotient => format!("{dividend} / {divisor} has a remainder"),

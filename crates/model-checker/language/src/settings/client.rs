@@ -5,13 +5,14 @@ use fencepost_document::fields::Field;
 use fencepost_document::help::Help;
 use fencepost_document::node::{Node, Value};
 
-/// The maximum number of clients, limited by the initials and lanes available in traces.
+/// The maximum number of clients. It is limited by the initials and the columns that are available in the timeline of a
+/// counterexample.
 pub const MAX_CLIENTS: usize = 8;
 
-/// The maximum length of a client name, which heads a narrow lane in diagrams.
+/// The maximum length of a client's name, which is the heading of a narrow column in diagrams.
 pub const MAX_NAME_LEN: usize = 12;
 
-/// The tables of a list that is written as `[[name]]`.
+/// Returns the tables of a list that is written as `[[name]]`, or an error if the field is not a list.
 pub fn tables<'a>(field: &Field<'a>, name: &str) -> Result<&'a [Node], SpecError> {
     match field.node.value {
         Value::List(ref list) => Ok(list),
@@ -23,7 +24,7 @@ pub fn tables<'a>(field: &Field<'a>, name: &str) -> Result<&'a [Node], SpecError
     }
 }
 
-/// The name of a client.
+/// Returns the field's text, or an error if the text is not a valid name for a client.
 pub fn client_name<'a>(field: &Field<'a>) -> Result<&'a str, SpecError> {
     let name = field.text()?;
     let valid_start = name.starts_with(|c: char| c.is_ascii_alphabetic());

@@ -1,19 +1,22 @@
-//! Detects a schedule file passed as a model, and the reverse.
+//! Detects that the user has passed a schedule file where a model file is expected, or the other way round.
+//!
+//! Both kinds of file are TOML. A *model* describes a system, and `fencepost check` explores all its executions. A *schedule*
+//! describes one execution of a model, and `fencepost run` runs it.
 
 use fencepost_document::SpecError;
 use fencepost_document::node::{Entry, Node};
 use fencepost_document::wording::for_a_shell;
 
-/// The key that every schedule has and no model.
+/// The key that every schedule has, and that a model never has.
 const SCHEDULE_KEY: &str = "model";
 
-/// Tables that every model has and no schedule.
+/// The tables that identify a model. A schedule never has any of them.
 const MODEL_TABLES: [&str; 4] = ["lock", "service", "resource", "adversary"];
 
 /// Rejects a schedule file.
 ///
 /// # Errors
-/// If it is one, naming the right subcommand.
+/// If the document is that kind of file. The help names the right subcommand.
 pub fn no_schedule(document: &Node) -> Result<(), SpecError> {
     match (document.entry(SCHEDULE_KEY), model_table(document)) {
         (Some(entry), None) => Err(wrong_kind(entry, ["schedule", "model"])
@@ -25,7 +28,7 @@ pub fn no_schedule(document: &Node) -> Result<(), SpecError> {
 /// Rejects a model file.
 ///
 /// # Errors
-/// If it is one, naming the right subcommand.
+/// If the document is that kind of file. The help names the right subcommand.
 pub fn no_model(document: &Node) -> Result<(), SpecError> {
     match (document.entry(SCHEDULE_KEY), model_table(document)) {
         (None, Some(entry)) => Err(wrong_kind(entry, ["model", "schedule"]).help([format!(
@@ -45,7 +48,7 @@ fn wrong_kind(entry: &Entry, [is, is_not]: [&str; 2]) -> SpecError {
     SpecError::at(&entry.key_place, title, format!("only a {is} has this key"))
 }
 
-/// The shell-quoted path.
+/// The path of the file that contains the entry, quoted for a shell.
 fn file(entry: &Entry) -> String {
     for_a_shell(&entry.key_place.text().origin)
 }

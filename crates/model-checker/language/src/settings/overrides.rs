@@ -1,4 +1,8 @@
 //! Parses `--set KEY=VALUE` overrides and the `set` tables of files.
+//!
+//! An *override* replaces one value of a model file without editing the file. Overrides also come from a *variant*, which is a
+//! named set of settings in the model file, and from a *sweep*, which checks a model for a range of values. An *axis* of a sweep
+//! is one key with its range.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -58,7 +62,7 @@ impl Override {
         Override { text, entry }
     }
 
-    /// A setting of a variant, as if it were an option.
+    /// Converts a setting of a variant to an override, as if it had been given with `--set`.
     #[must_use]
     pub fn of_entry(entry: &Entry) -> Override {
         Override {
@@ -70,7 +74,8 @@ impl Override {
         }
     }
 
-    /// One value of a sweep axis. Errors point to the axis's locations.
+    /// An override for one value of a sweep's axis. `key_place` and `place` are where the axis has its key and its values, so that
+    /// errors can point there.
     pub fn number(key: &str, key_place: Location, number: u16, place: Location) -> Override {
         Override {
             text: SourceText::argument("--set", format!("{key}={number}")),
@@ -85,7 +90,7 @@ impl Override {
         }
     }
 
-    /// One value of a sweep axis that is a duration. Errors point to the axis's locations.
+    /// Like [`Override::number`], for a value that is a duration.
     pub fn duration(
         key: &str,
         key_place: Location,
@@ -187,6 +192,7 @@ pub fn settings(field: &Field<'_>) -> Result<Vec<Entry>, SpecError> {
     Ok(entries)
 }
 
+/// Appends the values of nested tables to `entries`, each with its full dotted key.
 fn flatten(table: &Table, prefix: &str, entries: &mut Vec<Entry>) {
     for entry in &table.entries {
         let key = format!("{prefix}{}", entry.key);
@@ -206,11 +212,13 @@ fn flatten(table: &Table, prefix: &str, entries: &mut Vec<Entry>) {
 fn is_one_value(key: &str, entry: &Entry) -> bool {
     let place = &entry.node.place;
     let is_inline = place.text().content[place.span()].starts_with('{');
+    // A table with the key `value` defines a parameter. If it is written inline, it counts as one value even at the top level.
     let is_choice = entry.node.entry("value").is_some();
     // A top-level table, or a table such as `client.A`, is a section of the model file, and normally only groups keys.
     let is_section = matches!(
         key.split('.').collect::<Vec<_>>()[..],
         [_] | ["client" | "service" | "node" | "property", _]
     );
+    // Below the sections, a table is one value if it is written inline, or if its key is a quoted key with dots in it.
     !is_section && (is_inline || entry.key.contains('.')) || is_inline && is_choice
 }

@@ -1,4 +1,7 @@
 //! The numeric settings that the command `sweep` can vary, with their aliases, units and ranges.
+//!
+//! A sweep checks a model once for each value in a range. Times without a unit are in *ticks*, the model's unit of time. A *round*
+//! is one run of a client's program.
 
 use std::ops::RangeInclusive;
 
@@ -29,7 +32,7 @@ pub struct Quantity {
     pub what: String,
     /// The unit of the key's values. Empty for a count.
     pub unit: &'static str,
-    /// The numbers that the key takes.
+    /// The plain numbers that the key accepts. The range `0..=0` marks a key whose values must have a unit, such as `1s` or `2%`.
     pub range: RangeInclusive<u16>,
 }
 
@@ -85,6 +88,7 @@ impl Quantity {
             )),
             ["client", client, key] => of_client(client, key),
             [client, key] if !OTHER_TABLES.contains(&client) => of_client(client, key),
+            // A client's key without the name of a client applies to all clients.
             [key] => of_client("*", key),
             _ => None,
         }
@@ -107,6 +111,7 @@ impl Quantity {
     }
 }
 
+/// Describes a key that does not contain the name of a client.
 fn fixed(
     key: &str,
     short: &str,
@@ -123,6 +128,7 @@ fn fixed(
     }
 }
 
+/// Describes a key of one client, or of all clients if `client` is `*`. Returns `None` if clients do not have such a numeric key.
 fn of_client(client: &str, key: &str) -> Option<Quantity> {
     let (what, unit, range) = match key {
         "arrives" => ("arrival", "ticks", range::ARRIVES),

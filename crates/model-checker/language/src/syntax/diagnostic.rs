@@ -1,4 +1,7 @@
-//! Diagnostics for code, with spans relative to the code text. The loader maps them to files.
+//! The errors that the parser and the resolver report about a model's code.
+//!
+//! The code is often embedded in a TOML file, but the spans here are byte ranges in the code alone. The loader converts them to
+//! positions in the file.
 
 use fencepost_document::help::Help;
 

@@ -1,13 +1,13 @@
-//! The built-in functions.
+//! The functions that are built into the model language: `min`, `max` and `round-down`.
 
 /// A built-in function of two numbers or durations.
 #[derive(Clone, Copy, Debug)]
 pub enum Function {
-    /// The smaller one.
+    /// The smaller argument.
     Min,
-    /// The larger one.
+    /// The larger argument.
     Max,
-    /// The first, rounded down to a multiple of the second.
+    /// The first argument, rounded down to a multiple of the second argument.
     RoundDown,
 }
 

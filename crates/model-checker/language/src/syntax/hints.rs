@@ -2,7 +2,7 @@
 
 use fencepost_document::help::{Change, Help};
 
-/// A leading C-style operator and its equivalent keywords.
+/// If the text starts with a C-style operator, returns that operator and the keywords that the model language uses instead.
 pub(crate) fn operator(text: &str) -> Option<(&'static str, &'static [&'static str])> {
     const OPERATORS: [(&str, &[&str]); 5] = [
         ("==", &["is"]),
@@ -19,6 +19,7 @@ pub(crate) fn operator(text: &str) -> Option<(&'static str, &'static [&'static s
 pub(crate) const FAILED_CALL: &str =
     "to find out why a call failed, test `call was refused` or `call timed out` after the call";
 
+/// Returns the help for a word that other languages have, but the model language does not.
 pub(crate) fn instead_of(word: &str) -> Option<Help> {
     Some(match word {
         "true" => Help::write("yes"),
@@ -52,7 +53,8 @@ pub(crate) fn instead_of(word: &str) -> Option<Help> {
     })
 }
 
-/// The hint for `ttl-1`, which is a name with a hyphen in it, if its parts are known.
+/// Returns the hint for an unknown name that was probably meant as a subtraction. For example, `ttl-1` is one name, because names
+/// can contain hyphens. The part before the hyphen must be a known name, and the part after it must be a known name or a number.
 pub fn minus(name: &str, is_known: impl Fn(&str) -> bool) -> Option<Help> {
     let is_value = |part: &str| is_known(part) || part.parse::<u32>().is_ok();
     let hyphens = name.match_indices('-').map(|(at, _)| at);

@@ -2,6 +2,9 @@
 //!
 //! They bound the recursion depth of later passes, and keep counts within the 8- and 16-bit indexes of
 //! a resolved program.
+//!
+//! In the messages, a *routine* is the code of one thread, handler or operation. A *protected value* is a `data` variable, whose
+//! reads and writes the built-in properties track. A *node* is a machine on which clients run.
 
 use fencepost_document::wording::grouped;
 
@@ -12,6 +15,7 @@ use crate::syntax::diagnostic::Diagnostic;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Limit {
     pub max: usize,
+    /// What is counted. It completes the title of the error, which begins with "more than" and the maximum.
     what: &'static str,
     help: &'static str,
 }
@@ -212,7 +216,7 @@ pub(crate) const BINDINGS: Limit = Limit {
     help: "use fewer or smaller ranges",
 };
 
-/// Events hold each value's position in one byte.
+/// An event of the search stores the position of each `for any` value in one byte.
 pub(crate) const BINDER_VALUES: Limit = Limit {
     max: 256,
     what: "values of one `for any` variable",

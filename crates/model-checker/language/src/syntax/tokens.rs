@@ -6,9 +6,9 @@ use super::parse::{reserved, token};
 /// A word, number or operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Token<'a> {
-    /// As it is written.
+    /// The token as it is written.
     pub text: &'a str,
-    /// Where it is in the code.
+    /// The token's byte range in the code.
     pub span: Span,
     /// The number of characters before it in its line.
     pub column: usize,
@@ -34,7 +34,7 @@ impl Token<'_> {
 pub struct Line<'a> {
     /// The column of its first token, with tabs expanded.
     pub indent: usize,
-    /// Never empty.
+    /// The tokens of the line. There is always at least one token.
     pub tokens: Vec<Token<'a>>,
 }
 
@@ -45,7 +45,7 @@ impl Line<'_> {
         self.tokens.get(index).map_or("", |token| token.text)
     }
 
-    /// The index of the first token after the labels.
+    /// The index of the first token after the line's labels. A label, such as `save:`, consists of two tokens: a name and a colon.
     #[must_use]
     pub fn statement_start(&self) -> usize {
         let labels = (0..).step_by(2).take_while(|at| self.text(at + 1) == ":");
@@ -69,7 +69,7 @@ pub fn lines(code: &str) -> Vec<Line<'_>> {
             column: lexeme.column,
         });
         let mut tokens: Vec<_> = tokens.collect();
-        // The lexer reads `!=` as two words.
+        // The lexer reads `!=` as the two words `is not`, which have the same span. Keep only one token for them.
         tokens.dedup();
         Line {
             indent: line.indent,

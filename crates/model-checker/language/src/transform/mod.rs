@@ -1,4 +1,6 @@
-//! Passes that complete a resolved [`Program`](crate::program::Program), or derive another from it.
+//! Passes that change a [`Program`](crate::program::Program) after its names and types have been resolved.
+//!
+//! Some passes complete the program. Others derive a different program from it, for example a program that is cheaper to search.
 
 mod concrete;
 pub mod counter_keys;

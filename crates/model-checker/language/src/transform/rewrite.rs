@@ -1,4 +1,7 @@
-//! In-place rewriting of a resolved program: visitors over its types and expressions, and line insertion.
+//! Helpers for changing a program in place: visitors over all its types and expressions, and the insertion of instructions.
+//!
+//! A `Code` is one routine, such as a thread. Each of its *lines* is one instruction, and a `Pc` is the position of a line.
+//! An *operand* is a part of an instruction, such as an expression or a *place*, which is a variable or a part of a variable.
 
 use crate::program::operands::OperandMut;
 use crate::program::{Code, Expr, Instruction, Pc, Program, Type};
@@ -67,6 +70,7 @@ impl Code {
         &mut self,
         mut before: impl FnMut(usize, &Instruction) -> Vec<Instruction>,
     ) -> Result<(), Span> {
+        // Collect the new lines before changing anything, so that an error leaves the code unchanged.
         let (mut inserted, mut length) = (Vec::new(), self.lines.len());
         for (at, line) in self.lines.iter().enumerate() {
             let new = before(at, line);
@@ -83,6 +87,7 @@ impl Code {
         for (at, (line, new)) in lines.into_iter().zip(inserted).enumerate() {
             moved.push(self.lines.len());
             self.lines.extend(new);
+            // An inserted line does not come from the source text, so its span is empty.
             self.spans.resize(self.lines.len(), 0..0);
             self.lines.push(line);
             self.spans.extend(spans.get(at).cloned());
@@ -93,6 +98,7 @@ impl Code {
         };
         let targets = self.lines.iter_mut().flat_map(Instruction::targets_mut);
         targets.for_each(follow);
+        // `rests` lists the positions at which a thread can be suspended. They move in the same way as the targets of jumps.
         self.rests
             .iter_mut()
             .for_each(|point| follow(&mut point.pc));
@@ -116,6 +122,7 @@ fn in_all<'a>(all: impl IntoIterator<Item = &'a mut Expr>, visit: &mut Visit<'_>
     }
 }
 
+/// Visits the types and expressions in an operand. An expression is visited after its own operands.
 fn in_operand(mut operand: OperandMut<'_>, visit: &mut Visit<'_>) {
     if let OperandMut::Place(place, _) = &mut operand {
         in_type(&mut place.ty, visit);

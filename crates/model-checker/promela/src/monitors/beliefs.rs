@@ -1,6 +1,11 @@
-//! Tracks which clients believe that they hold one lock.
+//! Generates the Promela code that tracks which clients believe that they hold one lock.
 //!
-//! Liveness is not checked. If it is asked, its variables are still kept, so that state counts match the checker's.
+//! Promela is the input language of the model checker SPIN. The methods here return Promela expressions as strings, and statements
+//! as a `Block`. A client's *belief* begins at the annotation `hold` in its code, and ends at `drop` or when the timer of
+//! `hold while` expires.
+//!
+//! The exported model does not check liveness. If a liveness property is requested (`asked`), its variables are still kept, so
+//! that SPIN counts the same number of states as Fencepost.
 
 use std::collections::BTreeMap;
 
@@ -15,6 +20,7 @@ use crate::variables::Variables;
 
 pub(super) struct Beliefs {
     lock: LockId,
+    /// The name of each client's Promela flag. The map is empty if none of the requested properties depends on beliefs.
     holds: BTreeMap<ClientId, String>,
 }
 
@@ -31,14 +37,18 @@ impl Beliefs {
         }
     }
 
+    /// Returns the expression that says whether the client believes that it holds the lock. It is false if beliefs are not
+    /// tracked.
     pub(super) fn holds(&self, client: ClientId) -> String {
         any(self.holds.get(&client).cloned())
     }
 
+    /// Returns the statement that sets the client's flag to the expression `holds`, or nothing if beliefs are not tracked.
     pub(super) fn believe(&self, client: ClientId, holds: &str) -> Block {
         Vec::from_iter(self.holds.get(&client).map(|it| set(it, holds)))
     }
 
+    /// Returns the statements that update the flags for something that has happened in a step of the model.
     pub(super) fn observe(&self, seen: &Observation) -> Block {
         match *seen {
             Observation::Believes { client, lock, now } if lock == self.lock => {

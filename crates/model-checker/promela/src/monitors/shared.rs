@@ -1,4 +1,8 @@
-//! What all monitors use: the program, the violation flags, and ghost variables that travel with a message.
+//! Helpers for all *monitors*, which are the generated pieces of Promela code that check the properties.
+//!
+//! Promela is the input language of the model checker SPIN. Its expressions and variable names are strings here, and its
+//! statements form a `Block`. A *ghost* variable stores something that only a monitor needs, such as a fact about a message.
+//! A *link* holds the messages in flight on one connection, each in a *slot* that is identified by a `ThreadId`.
 
 use std::collections::BTreeMap;
 
@@ -11,12 +15,15 @@ use crate::syntax::{Block, any, clear, set};
 pub(super) struct Context<'a> {
     pub(super) program: &'a Program,
     pub(super) uses: Uses<'a>,
+    /// The properties that are to be checked.
     pub(super) asked: CheckSet,
+    /// For each property, the name of the Promela variable that records its violation.
     pub(super) flags: BTreeMap<CheckId, String>,
 }
 
 impl Context<'_> {
-    /// Flags a property, if it is asked and the condition holds.
+    /// Returns the statement that records a violation of the property if `condition` is true. Returns nothing if the property is
+    /// not being checked, or if the condition is `0`, which is always false.
     pub(super) fn violate(&self, property: Property, condition: &str) -> Block {
         match self.flags.get(&property.into()) {
             Some(flag) if condition != "0" && self.asked.contains(property) => {
@@ -44,12 +51,14 @@ impl Context<'_> {
     }
 }
 
-/// Copies a variable to another, if that exists. A missing source counts as 0.
+/// Returns the statement that copies the variable `from` to the variable `to`, or nothing if `to` does not exist. A missing source
+/// counts as 0.
 pub(super) fn copy(from: Option<&String>, to: Option<&String>) -> Block {
     Vec::from_iter(to.map(|to| set(to, from.map_or("0", String::as_str))))
 }
 
-/// Keeps a ghost variable with its message when that is duplicated, moved to another slot or removed.
+/// Returns the statements that keep a ghost variable with its message when the message is duplicated, moved to another slot or
+/// removed. `variable` gives the name of the ghost variable of a slot.
 pub(super) fn follow_message<'a>(
     seen: &Observation,
     variable: impl Fn(ThreadId) -> Option<&'a String>,

@@ -1,5 +1,9 @@
-//! Forward data-flow analysis that keeps the timer of `hold while T` live after that instruction. Nothing need read
-//! it again, but its expiry ends the client's belief that it holds the lock.
+//! Finds the timers that must not be reset because they limit a client's belief that it holds a lock.
+//!
+//! The search resets *dead* variables, which the code will not read again, so that there are fewer states. All other variables
+//! are *live*. After `hold while T`, the client believes that it holds the lock until `drop`, or until the timer `T` expires. The
+//! code may never read `T` again, but its expiry still matters. A forward data-flow analysis therefore keeps `T` live after the
+//! `hold`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,12 +13,14 @@ use super::dataflow::Live;
 use crate::program::control_flow::successors;
 use crate::program::{Base, Code, Instruction, LockId, Pc};
 
+/// For each lock, the variables of the timers that may limit the belief in that lock.
 type Timers = BTreeMap<LockId, Vec<Base>>;
 
 /// For each instruction, the timers that a belief may depend on.
 pub(super) struct BeliefTimers(Vec<Timers>);
 
 impl BeliefTimers {
+    /// Marks the timers that may limit a belief at position `pc` as live.
     pub(super) fn add_to(&self, pc: Pc, live: &mut Live) {
         let timers = self
             .0
@@ -27,6 +33,8 @@ impl BeliefTimers {
     }
 }
 
+/// Propagates the timers from each `hold` along the control flow, until nothing changes. A later `hold` of the same lock replaces
+/// the timer, and a `drop` removes it.
 pub(super) fn analyse(code: &Code) -> BeliefTimers {
     let mut known: Vec<Timers> = vec![Timers::new(); code.lines.len()];
     let mut worklist: Vec<usize> = (0..code.lines.len()).rev().collect();
@@ -37,7 +45,8 @@ pub(super) fn analyse(code: &Code) -> BeliefTimers {
                 let timer = while_.iter().map(|place| place.base).collect();
                 here.insert(*lock, timer);
             }
-            // An outer section outlasts the `drop` of an inner one.
+            // If the code can take the lock again while it holds it, this `drop` may end only the inner critical section. The
+            // timer is then kept for the outer section.
             Instruction::Drop(lock) if code.inner_wants(*lock).is_empty() => {
                 here.remove(lock);
             }
@@ -62,7 +71,7 @@ pub(super) fn analyse(code: &Code) -> BeliefTimers {
     BeliefTimers(known)
 }
 
-/// The client's variables that end a belief somewhere in this code.
+/// Returns the indexes of the client's variables that this code uses as the timer of a `hold while`.
 pub(super) fn timers_of(code: &Code) -> BTreeSet<u16> {
     let holds = code.lines.iter().filter_map(|line| match line {
         Instruction::Hold {
@@ -79,7 +88,8 @@ pub(super) fn timers_of(code: &Code) -> BTreeSet<u16> {
         .into_set()
 }
 
-/// The timers of beliefs that can outlive the thread because it stops or is stopped while holding.
+/// Returns the timers of beliefs that can outlive the thread, because the thread stops or is stopped while it holds a lock.
+/// `stopped_by_others` says whether other code can stop the thread.
 pub(super) fn outliving(code: &Code, stopped_by_others: bool) -> BTreeSet<u16> {
     let beliefs = analyse(code);
     let stops = code.lines.iter().zip(&beliefs.0).any(|(line, timers)| {

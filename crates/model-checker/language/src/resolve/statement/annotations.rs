@@ -1,4 +1,7 @@
-//! Lowers the annotations `indefinitely` and `under`.
+//! Translates the annotations `indefinitely` and `under`, which tell the checker what a client intends.
+//!
+//! `indefinitely` at the end of a line *marks* a wait or a loop in which the holder of a lock may stay forever, as a leader does.
+//! `under` says that the following code relies on a lock that the client already has.
 
 use crate::program::Instruction;
 use crate::resolve::annotation_sites::is_marked_by;
@@ -6,7 +9,8 @@ use crate::resolve::lower::Lower;
 use crate::syntax::ast::{self, Span, SpannedExpr};
 
 impl Lower<'_, '_> {
-    /// The name and arguments of what looks like a call of a procedure, if the code defines none of that name.
+    /// Returns the name and the arguments of an expression that looks like a call of a procedure, unless the code defines a
+    /// procedure with that name. The caller can then treat the name as a keyword that is not reserved.
     pub(super) fn as_keyword<'e>(
         &self,
         expr: &'e SpannedExpr,
@@ -21,7 +25,8 @@ impl Lower<'_, '_> {
         (!self.text().procedures.contains_key(name.as_str())).then_some((name, args))
     }
 
-    /// Records the mark of a line whose statement has been emitted from position `from` on.
+    /// Records that the line with the span `marked` ends in `indefinitely`, followed by the names in `locks`. The line's statement
+    /// has already been translated, and its instructions start at position `from`.
     pub(super) fn indefinitely(&mut self, marked: &Span, locks: &[SpannedExpr], from: usize) {
         if !self.in_thread("indefinitely", marked) {
             return;
@@ -30,6 +35,7 @@ impl Lower<'_, '_> {
             .emit
             .since(from)
             .any(|(line, span)| is_marked_by(marked, line, span));
+        // The error is not reported if the statement has produced no instructions, or if constants make it unreachable (`dead`).
         let is_omitted = self.emit.len() == from;
         if !(can_stay || is_omitted || self.dead) {
             self.report

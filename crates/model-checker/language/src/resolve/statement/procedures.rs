@@ -1,4 +1,7 @@
 //! Translates a call of a procedure by copying the procedure's body into the caller. A procedure therefore cannot call itself.
+//!
+//! Each copy is called an *expansion*. `self.inside` lists the procedures that are being expanded at the moment, and `self.emit`
+//! collects the instructions of the calling routine.
 
 use fencepost_document::wording::{ask_if_meant, counted, quoted};
 
@@ -10,6 +13,7 @@ use crate::syntax::ast::{self, Span, SpannedExpr};
 use crate::syntax::limits;
 
 impl Lower<'_, '_> {
+    /// Translates a call of the procedure `name`, or reports why that is not possible.
     pub(super) fn procedure(&mut self, name: &ast::Name, args: &[SpannedExpr], span: &Span) {
         let Some(procedure) = self.text().procedures.get(name.node.as_str()).copied() else {
             let mut known: Vec<String> = self
@@ -24,6 +28,7 @@ impl Lower<'_, '_> {
                 }
             }
             let title = format!("there is no procedure {}", quoted(&name.node));
+            // The user may have meant an operation with this name, and left out its service, as in `acquire` for `lock.acquire`.
             let same = known
                 .iter()
                 .find(|one| one.ends_with(&format!(".{}", name.node)));
@@ -69,6 +74,7 @@ impl Lower<'_, '_> {
         self.inside.push(name.node.clone());
         // Hide the caller's loops, so that `break` and `continue` in the procedure cannot refer to them.
         let loops = std::mem::take(&mut self.loops);
+        // A label inside the procedure must not name the caller's code after the call, so the caller's label is restored below.
         let label = self.emit.label.clone();
         self.in_label_scope(|lower| lower.block(procedure.body));
         self.loops = loops;
@@ -77,7 +83,8 @@ impl Lower<'_, '_> {
         self.scope.truncate(scope);
     }
 
-    /// Counts one expansion against the limits; nested inlining can grow exponentially.
+    /// Counts one expansion, and returns `false` after reporting an error if a limit is exceeded. The limits are needed because
+    /// nested expansions can make the code grow exponentially.
     pub(super) fn count_expansion(&mut self, span: &Span) -> bool {
         self.copies += 1;
         self.report.within(limits::EXPANSIONS, self.copies, span)
@@ -102,7 +109,8 @@ impl Lower<'_, '_> {
             procedure.name.node.clone(),
             format!("{owner:?}"),
         );
-        // Cached so that counter arguments keep their classes across inference passes.
+        // The resolver translates the code repeatedly to infer types, and groups the counters that are assigned to each other into
+        // classes. The parameters are cached so that a counter parameter keeps its class from one pass to the next.
         let params = match self.env.procedure_params.get(&key) {
             Some(params) => params.clone(),
             None => {
@@ -120,6 +128,7 @@ impl Lower<'_, '_> {
             if let Ty::Is(given) = &typed.ty {
                 self.unify_counters(&param.ty, &given.clone());
             }
+            // A constant argument is substituted directly. Any other argument is evaluated once, into a new local variable.
             let bound = match &typed.expr {
                 Expr::Value(value) => Binding::Constant(value.clone(), param.ty.clone()),
                 _ => {

@@ -1,6 +1,9 @@
-//! Aligns trailing comments in columns.
+//! The last stage of the formatter, which aligns the comments at the ends of lines.
+//!
+//! Consecutive lines that all end in a comment share one column for their comments. That column is the first of a fixed series of
+//! columns that leaves a space after the longest code in these lines.
 
-/// The first comment column.
+/// The leftmost column at which a trailing comment can start, counted from 0.
 const FIRST: usize = 33;
 
 /// The distance between comment columns.
@@ -32,6 +35,7 @@ impl<'a> OutputLine<'a> {
     }
 }
 
+/// Returns the final text of each line.
 pub(super) fn align(drafts: &[OutputLine<'_>]) -> Vec<String> {
     let together = |one: &OutputLine<'_>, next: &OutputLine<'_>| {
         one.with_comment().is_some() == next.with_comment().is_some()
@@ -39,7 +43,8 @@ pub(super) fn align(drafts: &[OutputLine<'_>]) -> Vec<String> {
     drafts.chunk_by(together).flat_map(in_one_column).collect()
 }
 
-/// Either all of these lines have a trailing comment, or none does.
+/// Returns the text of these lines, with their comments in one column. Either all of the lines have a trailing comment, or none of
+/// them does.
 fn in_one_column(drafts: &[OutputLine<'_>]) -> Vec<String> {
     let codes = drafts.iter().filter_map(OutputLine::with_comment);
     let longest = codes.map(|(code, _)| code.len()).max().unwrap_or(0);
@@ -60,6 +65,7 @@ fn in_one_column(drafts: &[OutputLine<'_>]) -> Vec<String> {
     drafts.iter().map(line).collect()
 }
 
+/// The first comment column that leaves at least one space after code of this length.
 fn column_after(length: usize) -> usize {
     let beyond = (length + 1).saturating_sub(FIRST);
     FIRST + beyond.div_ceil(STEP) * STEP

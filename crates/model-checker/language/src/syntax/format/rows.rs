@@ -1,4 +1,7 @@
 //! Classifies source lines as code, comment or blank for the formatter.
+//!
+//! The lexer drops comments and blank lines, which the formatter must keep. A *row* is therefore any line of the source text,
+//! whereas a `Line` is a line of tokens from the lexer.
 
 use crate::syntax::parse::indent::width;
 use crate::syntax::parse::token::Line;
@@ -18,7 +21,7 @@ pub(super) enum Row<'a> {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Comment<'a> {
     pub(super) column: usize,
-    /// From the `#` to the last character that is no space.
+    /// The text from the `#` to the last character that is not whitespace.
     pub(super) text: &'a str,
 }
 
@@ -28,6 +31,7 @@ impl Comment<'_> {
     }
 }
 
+/// Returns a row for each line of `text`. `lines` must be the lexer's result for the same text.
 pub(super) fn rows<'a>(text: &'a str, lines: &'a [Line]) -> Vec<Row<'a>> {
     let mut rows = Vec::new();
     let mut lines = lines.iter().peekable();
@@ -62,6 +66,7 @@ fn comment(written: &str) -> Option<Comment<'_>> {
     })
 }
 
+/// Whether a comment on a line of its own continues a trailing comment above it. It does so if both start in the same column.
 fn continues(comment: Comment<'_>, above: Option<&Row<'_>>) -> bool {
     match above {
         Some(

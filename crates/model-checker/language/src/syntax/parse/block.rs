@@ -1,4 +1,7 @@
 //! Groups lines into blocks by indentation (the off-side rule).
+//!
+//! A *lexeme* is a token with its position. A *label*, such as `save:`, names a step of the code, and its block can start on the
+//! label's own line, as in `save: store.write`.
 
 use super::cursor::Cursor;
 use super::token::{Lexeme, Line, Token};
@@ -12,7 +15,8 @@ pub(super) struct Tree<'a> {
     pub(super) below: &'a [Line],
 }
 
-/// Splits a block into trees. Inconsistently indented lines are reported and skipped.
+/// Splits a block into its top-level lines, each with the lines that are indented under it. An inconsistently indented line is
+/// reported and skipped.
 pub(super) fn trees<'a>(lines: &'a [Line], errors: &mut Vec<Diagnostic>) -> Vec<Tree<'a>> {
     let mut trees: Vec<Tree<'a>> = Vec::new();
     let Some(indent) = lines.first().map(|line| line.indent) else {
@@ -62,11 +66,15 @@ pub(crate) fn label_body_indent(indent: usize, lexemes: &[Lexeme], below: &[Line
         statement.peek_word(),
         Some("if" | "loop" | "repeat" | "either")
     ) || statement.is_at(&["for", "each"]);
+    // A simple statement does not have a block of its own, so the next line continues the label's block.
     if !opens_block {
         return next.indent;
     }
-    // The next line starts the statement's own block. Where the alignment suggests something else,
-    // returning `column` makes the parser report it.
+    // The next line starts the statement's own block. Where the alignment suggests something else, returning `column` makes the
+    // parser report it.
+    //
+    // If a later line is indented less than the next line, that later line is back in the label's block. Its indentation is
+    // accepted if it is halfway between the label and the next line, if tabs are used, or if it is not to the right of `column`.
     if min < next.indent {
         let has_even_steps = min - indent == next.indent - min;
         if has_even_steps || next.has_tabs {
@@ -77,6 +85,7 @@ pub(crate) fn label_body_indent(indent: usize, lexemes: &[Lexeme], below: &[Line
     } else if next.indent == column && !next.has_tabs {
         column
     } else {
+        // All lines below belong to the statement's own block, so the label's block must be indented less than they are.
         column.min(next.indent - 1)
     }
 }

@@ -1,10 +1,13 @@
-//! Chains of binary operators with the same precedence.
+//! Parses a *chain*: a sequence of operands between binary operators of the same precedence, such as `a + b - c`.
+//!
+//! A chain normally becomes a tree that leans to the left, with one level for each operator. The *height* of an expression is its
+//! number of levels, and is limited because later passes recurse over the tree.
 
 use super::cursor::{Cursor, ParseResult};
 use crate::syntax::ast::{BinaryOp, Expr, Spanned, SpannedExpr};
 use crate::syntax::limits;
 
-/// Longer chains become balanced trees, because every later pass recurses over the tree.
+/// A chain with this many operators or more becomes a balanced tree, so that later passes do not recurse too deeply.
 const MAX_UNBALANCED: usize = 64;
 
 /// An operator and its right operand.
@@ -17,6 +20,7 @@ impl Cursor<'_> {
         operators: &[(&str, BinaryOp)],
         operand: fn(&mut Self) -> ParseResult<SpannedExpr>,
     ) -> ParseResult<SpannedExpr> {
+        // Set aside the height of the earlier operands of the enclosing chain, so that this chain is measured alone.
         let siblings = std::mem::take(&mut self.height);
         let first = operand(self)?;
         let mut links: Vec<Link> = Vec::new();
@@ -29,7 +33,7 @@ impl Cursor<'_> {
             self.advance();
             links.push((Spanned { node, span }, operand(self)?));
         }
-        // Integer division is not associative.
+        // Integer division is not associative, so a chain that contains it cannot be regrouped.
         let balances = links.len() >= MAX_UNBALANCED
             && links
                 .iter()

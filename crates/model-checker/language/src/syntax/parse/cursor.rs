@@ -1,4 +1,8 @@
 //! A cursor over the tokens of one line, with lookahead, depth limits and "expected …" errors.
+//!
+//! A *lexeme* is a token with its position. The `take` and `eat` methods consume tokens only if they match, and the `expect`
+//! methods return an error if they do not. A *chain* is a sequence of operands between operators of the same precedence, such as
+//! `a + b - c`.
 
 use fencepost_document::help::{Change, Help};
 
@@ -23,7 +27,8 @@ pub(super) struct Cursor<'a> {
     pub(super) height: usize,
     /// Whether the operators of properties and assertions are keywords.
     pub(super) in_formula: bool,
-    /// Whether `at`, `to`, `from` and `within` belong to an enclosing construct, so that `a.b` before them is a field.
+    /// Whether a following `at`, `to`, `from` or `within` belongs to an enclosing construct. If so, `a.b` before such a word is a
+    /// field, and not a call of a service with that clause.
     pub(super) before_clause: bool,
 }
 
@@ -39,6 +44,7 @@ impl<'a> Cursor<'a> {
         }
     }
 
+    /// The token that is `by` positions after the next token, so that 0 gives the next token.
     pub(super) fn ahead(&self, by: usize) -> Option<&'a Token> {
         self.lexemes.get(self.at + by).map(|lexeme| &lexeme.token)
     }
@@ -86,6 +92,7 @@ impl<'a> Cursor<'a> {
         }
     }
 
+    /// Whether these words come next, in this order.
     pub(super) fn is_at(&self, words: &[&str]) -> bool {
         (0..)
             .zip(words)
@@ -232,6 +239,7 @@ impl<'a> Cursor<'a> {
                 "leave out the colon: blocks are marked by indentation",
                 &[":"],
             ),
+            // These words suggest a misspelled `call was refused` or `call timed out`.
             Token::Word(word) if ["out", "was", "timed"].contains(&word.as_str()) => {
                 hints::FAILED_CALL.into()
             }

@@ -1,9 +1,9 @@
-//! Measuring indentation that may contain tabs.
+//! Measures indentation that may contain tabs, and detects code whose block structure depends on the width of a tab.
 
 /// The distance between tab stops. [`Levels`] rejects code whose structure depends on it.
 const TAB_WIDTH: usize = 8;
 
-/// The column that follows this start of a line.
+/// The number of columns that this start of a line occupies, with tabs expanded.
 pub(crate) fn width(prefix: &str) -> usize {
     prefix.chars().fold(0, |column, character| match character {
         '\t' => (column + 1).next_multiple_of(TAB_WIDTH),
@@ -20,6 +20,8 @@ impl<'a> Levels<'a> {
     /// different block.
     pub(super) fn enter(&mut self, indent: &'a str) -> bool {
         let column = width(indent);
+        // Close each block that is indented at least as far as this line. Every comparison is made twice: with tabs of `TAB_WIDTH`
+        // columns, and with tabs of one column. The two results must agree.
         let mut is_consistent = true;
         while let Some(open) = self.0.last() {
             let order = width(open).cmp(&column);

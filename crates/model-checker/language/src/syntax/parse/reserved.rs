@@ -65,7 +65,7 @@ pub(super) const TYPE_WORDS: [&str; 12] = [
     "queue", "set",
 ];
 
-/// The keywords that no other table has.
+/// The keywords that are not in any of the other lists, separated by spaces.
 const CONTEXTUAL: &str = "\
     action answer assert at background blind by call count doubling down durable each empty every excluding fault first fresh from \
     guarded highest holds implies indefinitely left length lowest max min most notice of on others out over per \
@@ -120,6 +120,8 @@ mod tests {
             include_str!("types.rs"),
         ]
         .concat();
+        // The parser passes keywords as string literals after one of these three pieces of source text. Collect the literals from
+        // there to the next closing parenthesis.
         let openings = ["(&[\"", "Some(\"", ".after(\""];
         let lists = openings.map(|opening| sources.split(opening).skip(1));
         let lists = lists.into_iter().flatten();

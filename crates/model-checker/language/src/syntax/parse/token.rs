@@ -51,7 +51,7 @@ pub(crate) struct Lexeme {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Line {
-    /// The column of its first token.
+    /// The column of the line's first token.
     pub(crate) indent: usize,
     /// Whether its indentation contains a tab.
     pub(crate) has_tabs: bool,
@@ -64,6 +64,7 @@ const SYMBOLS: [&str; 17] = [
     "..", "<=", ">=", "(", ")", "[", "]", ",", ":", ".", "+", "-", "*", "/", "<", ">", "=",
 ];
 
+/// Splits code into lines of tokens. The lexer continues after an error, so it returns both the lines and the errors.
 pub(crate) fn lines(text: &str) -> (Vec<Line>, Vec<Diagnostic>) {
     let mut lines = Vec::new();
     let mut errors = Vec::new();
@@ -109,6 +110,7 @@ fn line(
     let indent = indentation(content);
     let mut lexemes = Vec::new();
     let mut rest = content;
+    // The byte offset of the current token in the whole text, and the token's column in this line.
     let (mut at, mut column) = (start, 0);
     loop {
         rest = rest.trim_start_matches(is_space);
@@ -155,6 +157,7 @@ fn line(
             Err(_) => {
                 let wrong = rest.chars().next().unwrap_or(' ');
                 let error = unexpected_character(wrong, at);
+                // A wrong ASCII character is reported each time. Any other character is reported only once.
                 if wrong.is_ascii() || reported.insert(error.title.clone()) {
                     errors.push(error);
                 }
@@ -240,6 +243,7 @@ fn number(input: &mut &str) -> ModalResult<Token> {
     }
     let (literal, rest) = input.split_at(length);
     let suffix = literal.trim_start_matches(|c: char| c.is_ascii_digit());
+    // A reserved word directly after the digits, as in `1or`, is not a unit.
     if duration::has_unit(literal) && !super::reserved::is_reserved(suffix) {
         *input = rest;
         return Ok(Token::Duration(literal.to_string()));

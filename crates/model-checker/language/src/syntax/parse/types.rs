@@ -1,4 +1,7 @@
 //! Parser for types, variable declarations and parameter lists.
+//!
+//! A *choice* is an enumeration of words, such as `waiting or done`. In a declaration, `per` makes the variable a table with an
+//! entry for each value of a type, and `guarded by` names the lock that protects the variable.
 
 use super::cursor::{Cursor, ParseResult};
 use super::reserved::TYPE_WORDS;
@@ -81,12 +84,15 @@ impl Cursor<'_> {
         self.range_or_name()
     }
 
+    /// Parses an optional capacity, `at most N`.
     fn at_most(&mut self) -> ParseResult<Option<Box<SpannedExpr>>> {
         let bound = self.take(&["at", "most"]).then(|| self.sum());
         Ok(bound.transpose()?.map(Box::new))
     }
 
+    /// Parses a range such as `0..ttl`, or the name of a type that the model declares.
     fn range_or_name(&mut self) -> ParseResult<TypeExpr> {
+        // A word is the name of a type unless the next symbol makes it the start of a range's lower bound.
         let is_lone_word = matches!(self.ahead(0), Some(Token::Word(_)))
             && !matches!(
                 self.ahead(1),
@@ -107,7 +113,7 @@ impl Cursor<'_> {
         Ok(TypeExpr::Range(Box::new(low), Box::new(high)))
     }
 
-    /// `name: type [per client] [guarded by lock] [= initial]`.
+    /// Parses `name: type [per client] [guarded by lock] [= initial]`.
     pub(super) fn declaration(&mut self) -> ParseResult<Declaration> {
         let name = self.name("the name of a variable")?;
         self.expect_symbol(":")?;
@@ -123,6 +129,7 @@ impl Cursor<'_> {
             None
         };
         let initial = match self.eat_symbol("=") {
+            // `= any` lets the variable start with any value of its type.
             true if self.is_at(&["any"]) && self.ahead(1).is_none() => {
                 let span = self.here();
                 self.advance();
@@ -141,7 +148,7 @@ impl Cursor<'_> {
         })
     }
 
-    /// `(v: id, rest-of: 0..ttl)`, or nothing.
+    /// Parses a list of parameters such as `(v: id, rest-of: 0..ttl)`. The list may be left out.
     pub(super) fn params(&mut self) -> ParseResult<Vec<Param>> {
         if !self.eat_symbol("(") {
             return Ok(Vec::new());
