@@ -74,6 +74,7 @@ fn sum(text: &str) -> Result<Duration, String> {
         }
         let length = unit_length(unit.trim())?.as_nanos();
         let times_length = |digits: &str| digits.parse::<u128>().ok()?.checked_mul(length);
+        // The nanoseconds that the digits after the decimal point stand for. They must come to a whole number.
         let part = (times_length(fraction).zip(scale_of(fraction)))
             .and_then(|(scaled, scale)| scaled.is_multiple_of(scale).then(|| scaled / scale))
             .ok_or_else(|| error("has too many digits: use a whole number of a smaller unit"))?;

@@ -14,12 +14,14 @@ pub struct Encoding {
     line_end: &'static str,
 }
 
-/// The text without a byte order mark, and with a newline for each kind of line end.
+/// Decodes a file, and returns its text and how it was stored. The text has no byte order mark, and all its line endings are `\n`.
+/// For error messages, `origin` is the file's path and `what` describes the file, as in "the model file".
 pub(crate) fn decode(
     bytes: &[u8],
     origin: &str,
     what: &str,
 ) -> Result<(String, Encoding), SpecError> {
+    // Despite its name, this decoder switches to UTF-16 if the bytes begin with that byte order mark.
     let (stored, scheme, has_errors) = UTF_8.decode(bytes);
     let text = stored.replace("\r\n", "\n").replace('\r', "\n");
     if text.contains('\0') {
@@ -49,7 +51,7 @@ impl Encoding {
     pub fn encode(self, text: &str) -> Vec<u8> {
         let mark = self.marked.map_or("", |_| "\u{feff}");
         let text = mark.to_owned() + &text.replace('\n', self.line_end);
-        // `encoding_rs` writes no UTF-16.
+        // `encoding_rs` cannot write UTF-16.
         if self.marked == Some(UTF_16LE) {
             text.encode_utf16().flat_map(u16::to_le_bytes).collect()
         } else if self.marked == Some(UTF_16BE) {

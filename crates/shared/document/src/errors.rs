@@ -1,4 +1,4 @@
-//! Error accumulation, so that one run reports all errors of a file.
+//! Collects errors instead of stopping at the first error, so that one run reports all errors of a file.
 
 use crate::SpecError;
 use crate::collections::OrderBy;
@@ -6,6 +6,7 @@ use crate::fields::Fields;
 use crate::keys::Key;
 use crate::node::Node;
 
+/// The most errors that are reported. Any further errors are replaced by one message that says that there are more.
 const MAX_REPORTED: usize = 100;
 
 /// The errors found so far.
@@ -18,7 +19,8 @@ impl Errors {
         result.map_err(|error| self.0.push(error)).ok()
     }
 
-    /// The fields of a table. Unknown keys are recorded without masking other errors.
+    /// Returns the fields of a table. An error is recorded for each key that is not `allowed`, but the other fields are still
+    /// returned, so that their errors can be found too.
     pub fn fields<'a, S>(
         &mut self,
         path: impl Into<String>,
@@ -53,6 +55,7 @@ impl Errors {
 
     /// The distinct errors in source order: the model file first, then included files.
     pub fn sorted(self) -> Vec<SpecError> {
+        // The file of the first recorded error counts as the model file.
         let first = self.0.iter().find_map(SpecError::origin);
         let first = first.map(ToString::to_string);
         let mut errors: Vec<SpecError> = Vec::new();

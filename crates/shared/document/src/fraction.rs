@@ -9,7 +9,7 @@ const MILLION: i64 = 1_000_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fraction {
     numerator: i64,
-    /// Positive.
+    /// The denominator is always positive.
     denominator: i64,
 }
 
@@ -24,6 +24,8 @@ impl From<i64> for Fraction {
 
 impl Fraction {
     fn new(numerator: i128, denominator: i128) -> Option<Fraction> {
+        // Euclid's algorithm finds the greatest common divisor. It gets the denominator's sign, so that the new denominator is
+        // positive.
         let (mut divisor, mut rest) = (denominator.abs(), numerator.abs());
         while rest != 0 {
             (divisor, rest) = (rest, divisor % rest);
@@ -77,6 +79,7 @@ impl Fraction {
         (self.numerator, self.denominator)
     }
 
+    /// The numerator and the denominator as `i128`, in which the product of two terms cannot overflow.
     fn wide(self) -> (i128, i128) {
         (self.numerator.into(), self.denominator.into())
     }
@@ -116,7 +119,7 @@ impl Fraction {
         Fraction::new(a * d, b * c)
     }
 
-    /// `1.2%`, if the value has such a form; otherwise as it is displayed.
+    /// Formats the value as a percentage such as `1.2%`, if that is exact. Otherwise formats it as `Display` does.
     pub fn percentage(self) -> String {
         let percent = self.times(100.into()).and_then(Fraction::decimal);
         percent.map_or_else(|| self.to_string(), |it| it + "%")

@@ -1,13 +1,16 @@
 //! The help of an error: a sentence for the reader, and the changes that an editor can offer.
+//!
+//! The *underlined* text is the part of the file that the error points to. The *code* of a suggestion is the text that it adds or
+//! removes.
 
 /// What to do with the code of a [`Suggestion`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// Write it in place of the underlined text, one of its words, or its statement.
+    /// Write the code in place of the underlined text, one of its words, or its statement.
     Replace,
-    /// Remove it from the underlined line.
+    /// Remove the code from the underlined line.
     Remove,
-    /// Add it after the underlined text.
+    /// Add the code after the underlined text.
     Append,
     /// Add this `key = value` to the underlined table.
     AddKey,
@@ -28,7 +31,8 @@ pub struct Suggestion {
     pub code: String,
 }
 
-/// A cause of an error, about which a caller may know more than the code that has found the error.
+/// Identifies the cause of an error, so that a caller that knows more about the situation can recognise the error and give better
+/// help.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cause {
     /// A duration has a unit, but the model counts ticks.
@@ -42,9 +46,9 @@ pub enum Cause {
 pub struct Help {
     /// The sentence.
     pub text: String,
-    /// Alternatives to each other.
+    /// The suggested changes. They are alternatives, so at most one of them should be applied.
     pub suggestions: Vec<Suggestion>,
-    /// The cause that it helps with, if callers ask for that cause.
+    /// The cause that this help is about. It is set only for the causes that callers look for.
     pub cause: Option<Cause>,
 }
 
@@ -75,7 +79,7 @@ impl Help {
         }
     }
 
-    /// "write `code`".
+    /// Returns the help that tells the user to write `code` instead of the underlined text.
     pub fn write(code: &str) -> Help {
         Help::replace("write `{}`", &[code])
     }

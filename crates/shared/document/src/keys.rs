@@ -1,15 +1,18 @@
-//! Declarations of keys.
+//! Declares the keys that a TOML table may have.
+//!
+//! The same declaration is used to reject unknown keys, to give an example in an error message, and to build the schema with which
+//! editors complete and explain the key.
 
 /// A key of a table. `S` is `()` unless the key is part of a schema.
 #[derive(Clone, Copy, Debug)]
 pub struct Key<S = ()> {
     /// The key as it is written.
     pub name: &'static str,
-    /// A right-hand side that is allowed, for error messages.
+    /// An example of a valid value, as it is written in TOML, for error messages.
     pub example: &'static str,
-    /// What editors show about it.
+    /// The explanation of the key that editors show.
     pub description: &'static str,
-    /// Builds the schema of its values.
+    /// The function that builds the schema of the key's values, or `()`.
     pub schema: S,
 }
 

@@ -7,7 +7,7 @@ use std::path::Path;
 use crate::SpecError;
 use crate::encoding::{Encoding, decode};
 
-/// Keeps a wrong path, such as a disk image, from exhausting memory.
+/// The size limit, 1 MiB. It keeps a wrong path, such as the path of a disk image, from exhausting the memory.
 const MAX_FILE_BYTES: u64 = 1 << 20;
 
 /// The name of standard input in messages.
@@ -29,7 +29,8 @@ pub fn text_and_encoding(path: &Path, what: &str) -> Result<(String, Encoding), 
     text_of(File::open(path), &path.display().to_string(), what)
 }
 
-/// As [`text`], for a format without a size limit. The limit still applies if the first MiB has a NUL byte.
+/// Like [`text`], for a format without a size limit. The limit still applies if the first MiB has a NUL byte, which suggests that
+/// the file is binary.
 ///
 /// # Errors
 /// As [`text`].
@@ -83,6 +84,7 @@ fn bytes(
 ) -> Result<Vec<u8>, SpecError> {
     let failed = |cause| SpecError::new(format!("{what} {cause}")).in_file(origin);
     let unreadable = |error: io::Error| failed("cannot be read").note(error.to_string());
+    // Read one byte more than the limit, to distinguish a file of exactly that size from a longer file.
     let mut start = from.map_err(unreadable)?.take(MAX_FILE_BYTES + 1);
     let mut bytes = Vec::new();
     start.read_to_end(&mut bytes).map_err(unreadable)?;

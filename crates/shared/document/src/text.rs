@@ -108,7 +108,8 @@ fn floor(content: &str, position: usize) -> usize {
     position
 }
 
-/// Replaces unsafe characters by placeholders of equal byte length, so that spans stay valid.
+/// Replaces the characters that are unsafe to display, such as terminal control codes. Each placeholder has the same length in
+/// bytes as the character that it replaces, so that spans stay valid. Tabs and line breaks are kept.
 pub fn harmless(content: &str) -> String {
     let mut characters = content.chars().peekable();
     let mut harmless = String::with_capacity(content.len());

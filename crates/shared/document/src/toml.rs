@@ -11,7 +11,7 @@ use crate::node::{Entry, Node, Table, Value};
 use crate::text::{Location, SourceText};
 use crate::toml_tokens::{Invalid, normalised, without_lone_keys};
 
-/// If there are more syntax errors than this, they probably have a common cause.
+/// If there are more syntax errors than this, they probably have a common cause, so only the first error is reported.
 const MAX_RECOVERED: usize = 60;
 
 /// The tree of a whole file.
@@ -57,6 +57,7 @@ pub fn parse_recovering(text: &Arc<SourceText>) -> Recovered {
     };
     let is_reliable = found.is_empty()
         || found.len() <= MAX_RECOVERED && invalid.cause().is_none() && invalid.has_paired_quotes();
+    // If the result is not reliable, the later errors may only be consequences of the first error.
     let reported = found.iter().take(if is_reliable { found.len() } else { 1 });
     let mut errors: Vec<_> = reported.map(|it| syntax(text, 0, &content, it)).collect();
     let line = |error: &SpecError| error.line_and_column().map(|(line, _)| line);
@@ -81,6 +82,8 @@ pub fn parse_value(text: &Arc<SourceText>, offset: usize) -> Result<Node, SpecEr
     Ok(converter.node(spanned.span(), spanned.into_inner()))
 }
 
+/// Converts an error of the TOML parser. If a more basic mistake is found, such as an unclosed string, that mistake is reported
+/// instead. `content` is the parsed text, which begins at `offset` in `text`.
 fn syntax(text: &Arc<SourceText>, offset: usize, content: &str, error: &Error) -> SpecError {
     let invalid = Invalid {
         source: text,
@@ -111,6 +114,7 @@ fn opens_text(before: &str) -> bool {
     before.lines().rev().take(2).any(opens)
 }
 
+/// Converts the tree of the `toml` crate to a tree of `Node`s, which have locations in the source text.
 struct Converter<'a> {
     text: &'a Arc<SourceText>,
     /// The start of the parsed part within the text.

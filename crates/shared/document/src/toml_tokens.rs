@@ -1,5 +1,8 @@
 //! Works on the tokens of a TOML text: accepts no-break spaces, and finds the cause of a syntax error where the
 //! parser would report only a consequence.
+//!
+//! A token is a pair of its kind (`.0`) and its byte range (`.1`). A *block* is a multi-line string, which model files use for
+//! code. A *bare word* is text outside quotes, and a *typographic* quote is a curly quote such as word processors insert.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -138,12 +141,13 @@ impl Invalid<'_> {
         })
     }
 
+    /// Reports a single-line string that ends in a typographic quote instead of its closing quote.
     fn in_string(&self, span: Range<usize>, quote: &str) -> Option<SpecError> {
         let content = &self.text[span.start + 1..span.end];
         let (at, last) = content
             .char_indices()
             .rfind(|(_, it)| is_typographic_quote(*it))?;
-        // An apostrophe within a word closes nothing.
+        // An apostrophe within a word is not meant as a closing quote.
         let is_closing = !content[at + last.len_utf8()..].starts_with(char::is_alphanumeric);
         (is_closing && !content.ends_with(quote))
             .then(|| typographic(&self.character(span.start + 1 + at, last)))
@@ -154,6 +158,7 @@ impl Invalid<'_> {
     fn in_block(&self, span: Range<usize>, quotes: &str) -> Option<SpecError> {
         let start = span.start + quotes.len();
         let content = &self.text[start..span.end];
+        // Quotes that follow `key =` on a later line were meant to open the next string, and not to close this string.
         let opens_next = |it: &str| it.contains('\n') && it.trim_end_matches(' ').ends_with('=');
         if content
             .strip_suffix(quotes)
@@ -177,6 +182,8 @@ impl Invalid<'_> {
                 "end it with `{}` on a line of its own",
                 &[quotes],
             )]);
+        // Look for where the string was meant to end: at a line that begins with a typographic quote, or before the next table
+        // header.
         let mut at = start;
         for line in content.split_inclusive('\n') {
             if let Some(quote) = line.chars().next().filter(|it| is_typographic_quote(*it)) {

@@ -4,6 +4,7 @@
 use crate::help::Help;
 use crate::text::{harmless, harmless_line};
 
+/// The most characters of a user's text that a message quotes. A longer word does not get a spelling suggestion either.
 const MAX_QUOTE_LEN: usize = 40;
 
 /// At most `width` characters of a text, with an ellipsis if it has more.
@@ -43,14 +44,14 @@ pub fn grouped(number: usize) -> String {
     parts.join(",")
 }
 
-/// Shell-quotes an argument for a message, on one line. Control characters are replaced: a broken command is safer than
-/// a disguised one.
+/// Quotes an argument for a shell command that a message suggests, on one line. Control characters are replaced, because a command
+/// that does not work is safer than a command that hides what it does.
 pub fn for_a_shell(argument: &str) -> String {
     let quoted = shlex::try_quote(argument);
     harmless_line(quoted.as_deref().unwrap_or(argument))
 }
 
-/// "`a`, `b` or `c`", with this conjunction.
+/// Lists the words in backticks, with commas between them and the conjunction before the last word.
 pub fn listed<S: AsRef<str>>(words: impl IntoIterator<Item = S>, conjunction: &str) -> String {
     let mut all = Vec::new();
     for word in words {
@@ -102,7 +103,7 @@ pub fn did_you_mean<S: AsRef<str>>(
     Some(ask_if_meant(&[nearest(word, candidates)?.as_ref()]))
 }
 
-/// "did you mean `a` or `b`?"
+/// Returns the help that asks whether the user meant one of these words, and suggests each word as a replacement.
 pub fn ask_if_meant(words: &[&str]) -> Help {
     Help {
         text: format!("did you mean {}?", listed(words, "or")),

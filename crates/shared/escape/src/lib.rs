@@ -6,6 +6,8 @@
 /// invisible formatting other than joiners.
 pub fn is_harmful(character: char) -> bool {
     character.is_control()
+        // These are the marks and overrides of text direction, the zero-width space, the line and paragraph separators, invisible
+        // operators and format controls, interlinear annotation marks, and the invisible tag characters.
         || matches!(character,
             '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}'
             | '\u{2060}'..='\u{206f}' | '\u{fff9}'..='\u{fffb}' | '\u{e0000}'..='\u{e007f}')

@@ -1,5 +1,9 @@
 //! Stops work that has no partial result, such as rendering a report, before it exceeds a memory limit or exhausts the system's
 //! memory.
+//!
+//! The work runs inside `within`, and calls `checkpoint` or `reserve` from time to time. If memory is short, these functions
+//! unwind the stack as a panic would, and `within` turns that into an error. The *resident* size is the physical memory that the
+//! process uses.
 
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -9,7 +13,8 @@ use crate::system::{can_allocate, resident};
 /// Work may always grow by this many bytes, so that a search that has used all memory still gets its report.
 const ALLOWANCE: usize = 16 << 20;
 
-/// Asking the system costs as much as several steps of a trace.
+/// Only one checkpoint in this many measures the memory, because asking the system takes as long as processing several steps of a
+/// counterexample.
 const CHECKPOINTS_PER_PROBE: usize = 64;
 
 thread_local! {
@@ -48,7 +53,8 @@ pub fn within<T>(limit: Option<usize>, work: impl FnOnce() -> T) -> Result<T, Ex
     })
 }
 
-/// Call in each round of a loop that keeps something. Outside [`within`], it does nothing.
+/// Stops the work if memory is short. Call this in each iteration of a loop whose memory use grows. Outside [`within`], it does
+/// nothing.
 pub fn checkpoint() {
     let count = CHECKPOINTS.replace(CHECKPOINTS.get().wrapping_add(1));
     if count.is_multiple_of(CHECKPOINTS_PER_PROBE) {
@@ -56,7 +62,8 @@ pub fn checkpoint() {
     }
 }
 
-/// Call before a large allocation. Outside [`within`], it does nothing.
+/// Stops the work if `bytes` more bytes are not available. Call this before a large allocation. Outside [`within`], it does
+/// nothing.
 pub fn reserve(bytes: usize) {
     let Some(Scope { limit, allowed }) = CURRENT.get() else {
         return;

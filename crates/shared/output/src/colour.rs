@@ -21,6 +21,7 @@ impl From<Conclusion> for Tone {
     }
 }
 
+/// Applies styles to pieces of text. If `color` is false, every method returns the text unchanged.
 #[derive(Clone, Copy, Debug)]
 pub struct Paint {
     pub color: bool,

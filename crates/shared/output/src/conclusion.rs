@@ -1,11 +1,11 @@
-//! [`Conclusion`]: the result of a command, and its exit code.
+//! The overall result of a command, and the exit code for that result.
 
 /// The overall result of a command, ordered by severity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Conclusion {
     /// Every required property holds, or every expectation is met.
     Holds,
-    /// The evidence has a gap.
+    /// The command could neither find a violation nor rule it out, for example because a search reached its limit.
     Unknown,
     /// A required property is violated, or an expectation is not met.
     Fails,

@@ -1,6 +1,7 @@
-//! How a result reaches a terminal or a CI system. `check`, `test` and `audit` share this crate.
+//! Formats results for a terminal or a CI system. The commands `check`, `test` and `audit` share this crate.
 //!
-//! Each command ends with a [`block::Block`], which can also become a JUnit outcome or a GitHub annotation.
+//! Each command ends its report with a [`block::Block`], the closing lines that give the result with labels such as `Cause` and
+//! `Fix`. A block can also become a JUnit outcome or a GitHub annotation.
 
 #![allow(missing_docs, reason = "internal; some names need no comment")]
 

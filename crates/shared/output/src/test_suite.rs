@@ -15,7 +15,7 @@ pub struct Suite {
     pub time: Duration,
     /// The cases of the suite, in order.
     pub cases: Vec<Case>,
-    /// What belongs to no single case, such as a table of faults.
+    /// Output that does not belong to a single case, such as a table of faults.
     pub output: Option<String>,
 }
 
@@ -56,7 +56,7 @@ pub struct Problem {
 
 /// The XML document, with a trailing newline.
 ///
-/// A case with the class and name of an earlier one gets a number, because GitLab would show only the first.
+/// A case with the class and name of an earlier case gets a number, because GitLab would show only the first.
 ///
 /// # Errors
 /// If XML serialisation fails.

@@ -1,8 +1,11 @@
 //! Wraps text without separating a number from its unit.
+//!
+//! The spaces at which a line must not break are first replaced with no-break spaces, and are changed back after the text has been
+//! wrapped.
 
 use textwrap::Options;
 
-/// Not a place to break a line, and printed as an ordinary space.
+/// The no-break space. A line is not broken at this character, and it is printed as an ordinary space.
 pub const NBSP: char = '\u{a0}';
 
 const UNITS: [&str; 5] = ["ns", "us", "ms", "s", "h"];
@@ -28,6 +31,7 @@ pub fn join_units(text: &str) -> String {
 #[must_use]
 pub fn fill(text: &str, options: Options<'_>) -> String {
     let text = join_units(text).replace(" = ", &format!("{NBSP}={NBSP}"));
+    // The longest option that fits on a line of its own, with its two backticks and a full stop. A longer option may be broken.
     let room = options
         .width
         .saturating_sub(options.subsequent_indent.len() + "``.".len());
@@ -39,6 +43,7 @@ pub fn fill(text: &str, options: Options<'_>) -> String {
         }
     });
     let text = Vec::from_iter(parts).join("`");
+    // Whether the word is the first half of an interval, such as `[10,` in `[10, 20)`.
     let starts_interval = |word: &str| {
         let bound = word.strip_circumfix('[', ',');
         bound.is_some_and(|it| it.starts_with(|c: char| c.is_ascii_digit()))

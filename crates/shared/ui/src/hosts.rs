@@ -1,13 +1,19 @@
-//! The check of `Host` and `Origin`, against DNS rebinding and cross-site requests.
+//! Checks the `Host` and `Origin` headers of the requests to the Explorer, the local web page for browsing a model.
+//!
+//! `Origin` shows whether a page of another site has sent the request. `Host` is checked against *DNS rebinding*, in which another
+//! site makes its own name resolve to this machine, so that the browser lets the site's pages read the responses.
 
 use std::net::IpAddr;
 
 use crate::refusal::Refusal;
 
-/// Without this list, a foreign site could point its own name at this machine and read the model.
+/// The host names and addresses under which the server accepts requests. Without this check, another site could point its own name
+/// at this machine and read the model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AllowedHosts {
+    /// The host name that the user has given for the server.
     given: String,
+    /// The address at which the server listens.
     at: IpAddr,
 }
 
@@ -43,7 +49,7 @@ impl AllowedHosts {
         Ok(())
     }
 
-    /// Ignores the port, which forwarding may change.
+    /// Whether the value of a `Host` header names this server. The port is ignored, because port forwarding may change it.
     fn allows(&self, host: &str) -> bool {
         let name = match host.rsplit_once(':') {
             Some((name, port)) if port.bytes().all(|digit| digit.is_ascii_digit()) => name,
@@ -51,7 +57,8 @@ impl AllowedHosts {
         };
         let number = name.trim_start_matches('[').trim_end_matches(']');
         match number.parse::<IpAddr>() {
-            // An IP literal cannot be rebound.
+            // An IP address cannot be rebound, because it is not looked up in DNS. A server that listens at the unspecified
+            // address, such as `0.0.0.0`, accepts every IP address.
             Ok(ip) => self.at.is_unspecified() || ip == self.at || both_loopback(ip, self.at),
             Err(_) => {
                 name.eq_ignore_ascii_case("localhost") || name.eq_ignore_ascii_case(&self.given)

@@ -1,4 +1,4 @@
-//! The answer to a request that is not served.
+//! The HTTP error response with which the local web server rejects a request.
 
 /// An HTTP status of 400 or more, with its reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
