@@ -1,9 +1,10 @@
-//! Shows calendar times.
+//! Formats a time as a date and a time of day, for reports. It leaves out the year, the date or the time zone if the log does not
+//! state them.
 
 use crate::time::{Nanos, civil};
 use crate::zone::{Offset, Zone};
 
-/// The part of the date that a timestamp lacks.
+/// The part of the date that a timestamp does not state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Missing {
     Nothing,
@@ -27,6 +28,7 @@ impl Calendar {
             Missing::Year => "%b %-d ",
             Missing::Date => "",
         };
+        // Use the fewest groups of three digits that show the fraction of a second exactly.
         let fraction = match time.subsec_nanosecond() {
             0 => "",
             it if it % 1_000_000 == 0 => "%.3f",

@@ -1,4 +1,4 @@
-//! Why a history cannot be audited.
+//! The error for logs or options that the audit cannot use.
 
 use std::fmt;
 
@@ -6,12 +6,12 @@ use fencepost_document::SpecError;
 
 use crate::place::Place;
 
-/// A defect of the input or the options.
+/// A problem with the input or the options.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Error {
-    /// The line that has it, if one does.
+    /// The line that has the problem, if the problem is in a particular line.
     pub place: Option<Place>,
-    /// What is wrong, and the way out.
+    /// What is wrong, and how to fix it.
     pub message: String,
 }
 
@@ -43,7 +43,7 @@ impl fmt::Display for Error {
 
 impl std::error::Error for Error {}
 
-/// The diagnostic on one line, without its excerpt.
+/// Puts the diagnostic about a file on one line, and leaves out its excerpt of the file.
 impl From<SpecError> for Error {
     fn from(error: SpecError) -> Error {
         let (place, label) = error.primary().unzip();

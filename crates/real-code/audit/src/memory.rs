@@ -1,6 +1,7 @@
-//! Refuses input that would not fit in memory, before an allocation fails and aborts the process.
+//! Rejects input that would not fit in memory, before an allocation fails and aborts the process.
 
 const MIB: usize = 1 << 20;
+/// The limit without `--max-memory`, which is 8 GiB.
 const DEFAULT_LIMIT: usize = MIB.saturating_mul(8 << 10);
 
 /// An estimate of the memory that a history and its check need.
@@ -35,6 +36,7 @@ impl Memory {
             ));
         }
         if needed > self.available.max(MIB) {
+            // Try to allocate a quarter more than is needed, so that the test is repeated only when the need has grown by that much.
             // The pages are never touched, so this costs only address space.
             let (mut probe, size) = (Vec::<u8>::new(), needed.saturating_add(needed / 4));
             self.free = self.free.or_else(fencepost_memory::available);

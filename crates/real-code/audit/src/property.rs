@@ -1,21 +1,24 @@
-//! The properties that a history can show.
+//! The properties that an audit checks in a *history*, which is the list of events in the logs.
+//!
+//! Each property is named after the bug that violates it. A *grant* is one acquisition of the lock together with its renewals, and a
+//! *token* is the grant's fencing token. The event `hold` says that a client starts to believe that it holds the lock.
 
 use std::fmt;
 
-/// A property. Those that the model checker has too go by the same name.
+/// A property of a lock or its data. If the model checker has the same property, the two have the same name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Property {
     /// The leases of two clients overlap.
     GrantOverlap,
-    /// A later grant's token is not higher than an earlier one's.
+    /// The token of a later grant is not higher than the token of an earlier grant.
     TokenOrder,
     /// A release ends another client's grant.
     ForeignRelease,
     /// A renewal retakes a lock that another client held meanwhile.
     RegrantWhileHolding,
-    /// Two clients act as holder at the same instant.
+    /// Two clients believe that they hold the lock at the same time.
     BeliefOverlap,
-    /// A client begins to act as holder after its lease has ended.
+    /// A client starts to believe that it holds the lock after its lease has ended.
     HoldAfterExpiry,
     /// A write is accepted under an older grant than an earlier write.
     StaleOverwrite,
@@ -59,7 +62,7 @@ impl Property {
         Property::ALL.into_iter().find(|it| it.name() == name)
     }
 
-    /// What a history must have for the property to be asked.
+    /// What a history must contain so that the property can be checked.
     pub fn needs(self) -> &'static str {
         match self {
             Property::GrantOverlap => "a grant with a `ttl`",

@@ -1,4 +1,9 @@
 //! The result of an audit: a verdict for each property, with the findings that support it.
+//!
+//! A *history* is the list of events in the logs, and *skew* is the difference between the clocks of two hosts. A *grant* is one
+//! acquisition of a lock with its renewals. The *certain extent* of a term is the period in which the logs show that a client held
+//! the lock, and its *possible extent* is the longest such period that the logs allow. A *profile* is a set of rules for reading a
+//! library's own log.
 
 use crate::property::Property;
 use crate::time::Nanos;
@@ -106,13 +111,14 @@ pub struct Report {
     pub properties: Vec<PropertyResult>,
     /// The near misses that the history has the fields for.
     pub near_misses: Vec<NearMiss>,
-    /// The number of writes that the store refused.
+    /// The number of writes that the store rejected.
     pub refused_writes: usize,
     /// The number of grants.
     pub grants: usize,
     /// Who held each lock when, sorted by lock and time. Only a profile for holds or for a server gives terms.
     pub terms: Vec<Term>,
-    /// Whether an execution without `grant-overlap` was found. The rule for that property compares only pairs.
+    /// Whether the audit has found an order in which all leases fit one after another. The check of `grant-overlap` compares only
+    /// pairs of leases, and three leases may not fit although each pair of them does.
     pub has_legal_order: bool,
     /// What the verdicts assume.
     pub assumptions: Vec<String>,

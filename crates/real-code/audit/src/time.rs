@@ -1,4 +1,5 @@
-//! Times and durations.
+//! The representation of times and durations in an audit, which is a number of nanoseconds, with functions to convert and format
+//! them.
 
 use std::ops::Range;
 
@@ -16,7 +17,7 @@ pub(crate) const MILLISECOND: Nanos = 1_000_000;
 pub(crate) const MINUTE: Nanos = 60 * SECOND;
 pub(crate) const SECOND: Nanos = 1_000_000_000;
 
-/// The years 2001 to 2096, in which a plain number can be a time since 1970.
+/// The years 2001 to 2096. A number without a unit can be a Unix time if some unit puts it in this range.
 pub(crate) const DATES: Range<Nanos> = 1_000_000_000 * SECOND..4_000_000_000 * SECOND;
 
 pub(crate) fn now() -> Nanos {
@@ -38,6 +39,7 @@ pub(crate) fn since_1970(time: DateTime) -> Option<Nanos> {
     time.as_nanosecond().try_into().ok()
 }
 
+/// Whether the text is a number without a unit.
 pub(crate) fn is_plain_number(text: &str) -> bool {
     text.trim().parse::<f64>().is_ok()
 }
@@ -62,7 +64,7 @@ pub fn show(nanos: Nanos) -> String {
 pub(crate) fn serialize<S: Serializer>(nanos: &Nanos, to: S) -> Result<S::Ok, S::Error> {
     match *nanos {
         nanos if nanos % MILLISECOND == 0 => to.serialize_i64(nanos / MILLISECOND),
-        // A double keeps 15 decimal digits.
+        // A double keeps 15 decimal digits, so it is exact to the nanosecond only for fewer than a million seconds.
         nanos if (-SECOND * 1_000_000..SECOND * 1_000_000).contains(&nanos) => {
             to.serialize_f64(nanos as f64 / MILLISECOND as f64)
         }

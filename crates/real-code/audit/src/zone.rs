@@ -7,7 +7,7 @@ use jiff::tz::{self, AmbiguousOffset, TimeZone};
 
 use crate::time::{Nanos, SECOND, civil, timestamp};
 
-/// Some locales write a minus sign or a dash.
+/// The signs that an offset can have. Some locales write a typographic minus sign or a dash in place of the hyphen.
 pub(crate) const SIGNS: [char; 4] = ['+', '-', '−', '–'];
 
 /// An offset from UTC, of less than a day.
@@ -48,6 +48,7 @@ impl FromStr for Offset {
 fn numeric(text: &str) -> Option<Offset> {
     let digits = text.strip_prefix(SIGNS)?.trim_start();
     let (mut rest, mut seconds) = (digits, 0);
+    // The hours have one or two digits. The minutes and the seconds always have two digits.
     let mut width = digits.find(':').unwrap_or(digits.len()).min(2);
     for unit in [3600, 60, 1] {
         let (number, after) = rest.split_at_checked(width)?;
@@ -89,7 +90,7 @@ pub struct Zone(Rules);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Rules {
     Fixed(Offset),
-    /// A `Zone` is `Copy`, so this is kept until the process exits.
+    /// The rules are leaked, and so kept until the process exits, because a `Zone` must be `Copy`.
     Named(&'static TimeZone),
 }
 
@@ -120,6 +121,8 @@ impl Zone {
     /// The offsets of the zone during the year that starts at `from`, except for offsets whose abbreviation differs from `name`.
     pub(crate) fn offsets_called(self, name: &str, from: Nanos) -> impl Iterator<Item = Offset> {
         const SEASON: Nanos = 91 * 24 * 3600 * SECOND;
+        // Four samples, a quarter of a year apart, find both summer time and winter time. If the database has only a number such as
+        // `+03` as the abbreviation, that offset is kept for any name.
         (0..4).filter_map(move |seasons| match self.0 {
             Rules::Fixed(offset) => Some(offset),
             Rules::Named(zone) => {

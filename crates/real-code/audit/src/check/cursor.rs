@@ -1,10 +1,14 @@
-//! Galloping search.
+//! A binary search that starts at the result of the previous search (a *galloping* search).
+//!
+//! The search moves away from that position in steps that double, until it has passed the wanted position. It then makes an ordinary
+//! binary search of the last step.
 
 use std::cell::Cell;
 
-/// The result of the last search in a sorted slice, where the next one starts.
+/// The result of the last search in a sorted slice, which is where the next search starts.
 ///
-/// The rules mostly ask in the order of time. A search then takes constant time, and stays in the cache.
+/// The checks of an audit mostly look up events in the order of time. A search then takes constant time, and reads memory that is
+/// still in the processor's cache.
 #[derive(Default)]
 pub(super) struct Cursor(Cell<usize>);
 

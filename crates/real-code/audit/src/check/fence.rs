@@ -1,5 +1,8 @@
-//! Two clients may both believe that they hold the lock if the store rejects the late write, as fencing tokens or
-//! optimistic locking make it do.
+//! Tolerates two holders of a lock if the data store has protected the data from the earlier holder.
+//!
+//! A *fence* is a check by which the store rejects a late write, such as a fencing token or optimistic locking. A *belief* is a
+//! period in which a client believes that it holds the lock, and a *grant* is one acquisition of the lock. A *tolerated* property is
+//! still reported, but does not fail the audit. The *skew* is the most by which the clocks of two hosts can differ.
 
 use super::clocks::{Point, Timeline};
 use super::collector::Collector;
@@ -15,8 +18,9 @@ const BELIEFS: [Property; 2] = [Property::BeliefOverlap, Property::HoldAfterExpi
 /// Counts the findings about beliefs on the locks whose store has rejected a late write.
 #[derive(Default)]
 pub(super) struct Fenced {
+    /// For each property in `BELIEFS`, the number of its findings on locks that have a fence.
     counts: [usize; BELIEFS.len()],
-    /// The number of all findings before the current lock.
+    /// For each property in `BELIEFS`, the number of all its findings before the check of the current lock began.
     before: [usize; BELIEFS.len()],
 }
 
@@ -52,6 +56,7 @@ impl Fenced {
 fn is_fenced(timeline: &Timeline<'_>, lock: &Lock) -> bool {
     let mut grants = lock.grants.clone();
     grants.sort_by_key(|grant| grant.latest);
+    // `newest[n]` knows the latest of the first `n` grants, and the latest among the grants of the other clients.
     let newest = Longest::prefixes(timeline, &grants, |grant| (grant.event, grant.latest));
     let is_late = |write: Id, grant: Option<usize>, skew: Nanos| {
         let begun = grants.partition_point(|grant| grant.latest <= timeline.end(write).plus(skew));
@@ -59,6 +64,7 @@ fn is_fenced(timeline: &Timeline<'_>, lock: &Lock) -> bool {
         let rival = newest[begun].except(timeline.client_name(write));
         rival.is_some_and(|(granted, _)| granted > own)
     };
+    // The skew always counts against the fence: a rejected write must be certainly late, and no other write may be possibly late.
     let (mut rejected, mut others) = (lock.rejected_writes.iter(), lock.writes.iter());
     rejected.any(|&(write, grant)| is_late(write, Some(grant), -timeline.skew))
         && !others.any(|&(write, grant)| is_late(write.event, grant, timeline.skew))

@@ -1,9 +1,13 @@
-//! The running maximum of the rules that compare different clients.
+//! Finds, among some periods of time (*spans*), the span that ends last and does not belong to a given client.
+//!
+//! The checks that compare different clients need this span. It is enough to keep two candidates: the span that ends last, and the
+//! span that ends last among the spans of all other clients.
 
 use super::clocks::{Point, Timeline};
 use crate::history::{Id, Name};
 
-/// The latest end of some spans, and the latest among those of other clients, each with the index of its span.
+/// The two candidates: first the span that ends last, and then the span that ends last among the spans of the other clients. Each
+/// candidate consists of the span's client, its end and its index.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Longest([Option<(Name, Point, u32)>; 2]);
 
@@ -22,9 +26,11 @@ impl Longest {
         prefixes
     }
 
+    /// Returns the candidates after adding the span with this `index`, which belongs to `client` and ends at `until`.
     pub(super) fn with(self, client: Name, until: Point, index: u32) -> Longest {
         let ([first, second], new) = (self.0, Some((client, until, index)));
         let beats = |old: Option<(Name, Point, u32)>| old.is_none_or(|it| it.1 < until);
+        // `leads` says whether the first candidate already belongs to this client. The two candidates must have different clients.
         let leads = first.is_some_and(|it| it.0 == client);
         Longest(match (beats(first), leads) {
             (true, true) => [new, second],
@@ -34,6 +40,7 @@ impl Longest {
         })
     }
 
+    /// The end and the index of the span that ends last among the spans that do not belong to `client`.
     pub(super) fn except(&self, client: Name) -> Option<(Point, u32)> {
         let other = self.0.into_iter().flatten().find(|it| it.0 != client);
         other.map(|it| (it.1, it.2))

@@ -1,4 +1,7 @@
-//! How close one client came to outliving its lease.
+//! Measures how close one client came to using the lock after its lease had expired. The report shows these *near misses*.
+//!
+//! A *grant* is one acquisition of the lock together with its renewals, each of which obtains a *lease*. A lease is guaranteed to
+//! last for its `ttl` from the start of the request that obtained it.
 
 use super::clocks::Point;
 use super::collector::Collector;
@@ -9,7 +12,8 @@ use crate::event::Outcome;
 use crate::history::Id;
 use crate::report::NearMissKind;
 
-/// Measures the guaranteed lease that is left at the end of each renewal and write of a client.
+/// Measures the guaranteed lease that is left at the end of each renewal and write of a client. Each write comes with the index of
+/// its grant, if it has a grant.
 pub(super) fn measure(
     leases: &[Lease],
     writes: &[(Write, Option<usize>)],
@@ -28,6 +32,8 @@ pub(super) fn measure(
     {
         measure(NearMissKind::RenewalSlack, expiry(old), new.event);
     }
+    // This finds the expiry of the last lease that the client had obtained before a write. That lease counts only if it belongs to
+    // the write's grant.
     let expiries = PrefixMax::new(leases.iter().filter_map(|it| {
         let key = (it.grant, timeline.end(it.event));
         Some((key, key, expiry(it)?))

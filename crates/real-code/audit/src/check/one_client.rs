@@ -1,4 +1,8 @@
-//! Some rules compare only different clients, so a history with one name cannot pass them.
+//! Keeps a log in which all lines have the same client name from passing the audit.
+//!
+//! Some properties compare only different clients, so their checks would not find anything in such a log, even if several processes
+//! share the name. These properties get the verdict *possible* instead. A property is *asked* if the log has the fields that are
+//! needed to check it.
 
 use super::collector::{Collector, Evidence};
 use crate::event::Op;
@@ -17,7 +21,7 @@ const BETWEEN_CLIENTS: [Property; 4] = [
 /// Makes these properties *possible* if all lines have one client. Several processes may share its name.
 pub(super) fn find(found: &mut Collector<'_>) {
     let timeline = found.timeline;
-    // A history that answers no question is reported as such.
+    // If no property at all could be checked, the report says so instead.
     let is_checked = Property::ALL
         .into_iter()
         .any(|property| found.is_asked(property));
@@ -42,7 +46,8 @@ pub(super) fn find(found: &mut Collector<'_>) {
 }
 
 fn has_one_client(history: &History) -> bool {
-    // A client that only reads is no rival.
+    // A client that only reads does not compete for the lock, so it is not counted. A further thread of a process is not counted
+    // either.
     let rivals = history
         .records
         .iter()

@@ -1,10 +1,11 @@
-//! Prefix maxima.
+//! Answers repeated queries for the greatest value among the items whose key is below a bound (a *prefix maximum*).
 
 use super::cursor::Cursor;
 
 /// Finds the item with the greatest value among those whose key is below a bound.
 pub(super) struct PrefixMax<K, V, T> {
-    /// Sorted by key, with only the items that raise the maximum.
+    /// Each item is a key, a value and the caller's data. The items are sorted by key, and an item is kept only if its value is
+    /// greater than all earlier values.
     steps: Vec<(K, V, T)>,
     cursor: Cursor,
 }
@@ -20,10 +21,12 @@ impl<K: Ord + Copy, V: Ord + Copy, T: Copy> PrefixMax<K, V, T> {
         }
     }
 
+    /// The greatest value among the items whose key is less than `bound`, with the data of its item.
     pub(super) fn before(&self, bound: K) -> Option<(V, T)> {
         self.last(|key| key < bound)
     }
 
+    /// Works like `before`, but includes the items whose key equals `bound`.
     pub(super) fn up_to(&self, bound: K) -> Option<(V, T)> {
         self.last(|key| key <= bound)
     }

@@ -1,4 +1,9 @@
-//! A renewal replaces the lease before it, so one with a shorter `ttl` brings the end forward.
+//! Works out how the renewals of a lock can shorten its leases.
+//!
+//! A renewal replaces the running lease, so a renewal with a shorter `ttl` makes the lock expire earlier. A *grant* is one
+//! acquisition together with its renewals, each of which obtains a *lease*. A call takes effect at an unknown time between its start
+//! and its end, so overlapping renewals can take effect in either order. A renewal whose outcome is unknown can take effect at any
+//! later time.
 
 use std::collections::BTreeMap;
 
@@ -8,12 +13,13 @@ use crate::event::{Op, Outcome};
 use crate::history::Id;
 use crate::time::Nanos;
 
-/// Sets the bounds of one client's leases. A renewal counts for the grant of the last lease before it.
+/// Sets `least_ttl` and `replaced_by` in the leases of one client. A renewal belongs to the grant of the last lease before it.
 pub(super) fn shorten(timeline: &Timeline<'_>, events: &[Id], leases: &mut [Lease]) {
-    // Renewals that may still take effect: for each `ttl`, until when.
+    // The calls that may still take effect. The map has, for each `ttl`, the latest time at which a call with that `ttl` can do so.
     let mut pending = BTreeMap::<Nanos, Point>::new();
     // For each lease, the earliest end that the renewals up to the next lease can set.
     let mut cuts = vec![Point::MAX; leases.len()];
+    // The number of leases that the loop has passed, which is also the index of the next lease.
     let mut count = 0;
     for &id in events {
         let (record, start) = (timeline.record(id), timeline.start(id));
@@ -33,6 +39,8 @@ pub(super) fn shorten(timeline: &Timeline<'_>, events: &[Id], leases: &mut [Leas
             *until = latest.max(*until);
         }
         if is_lease {
+            // Forget the shortest `ttl` as long as its calls have certainly taken effect before this lease. The shortest `ttl` that
+            // remains may still replace this lease.
             while pending
                 .first_key_value()
                 .is_some_and(|it| *it.1 <= start && *it.1 < latest && Some(*it.0) != ttl)
@@ -43,10 +51,12 @@ pub(super) fn shorten(timeline: &Timeline<'_>, events: &[Id], leases: &mut [Leas
             count += 1;
         }
     }
+    // Go backwards, so that each lease is also limited by all later renewals of its grant.
     for index in (0..leases.len()).rev() {
         let lease = leases[index];
         if let Some(next) = leases.get(index + 1).filter(|it| it.grant == lease.grant) {
             cuts[index] = cuts[index].min(cuts[index + 1]);
+            // Two calls with exactly the same time can have taken effect in either order.
             let is_tied = timeline.start(lease.event) == timeline.end(next.event);
             if timeline.end(lease.event) <= timeline.start(next.event) && !is_tied {
                 let end = next.ttl.map(|it| timeline.end(next.event).expiry(it));

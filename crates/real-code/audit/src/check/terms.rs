@@ -1,4 +1,8 @@
-//! Who held a lock when, for the table in a report.
+//! Lists who held a lock when, for the table in a report.
+//!
+//! A *term* is one row of that table. It comes from a *belief*, which is a period in which a client believes that it holds the lock.
+//! A term has a period that it certainly covers (`from` to `until`), and a period that it may cover (`possibly_from` to
+//! `possibly_until`). A *grant* is one acquisition together with its renewals, each of which obtains a *lease*.
 
 use std::collections::HashMap;
 
@@ -12,11 +16,13 @@ use crate::time::{FOREVER, Nanos};
 /// The terms of one lock, sorted by time. `log_end` is the last time in the history.
 pub(super) fn of(timeline: &Timeline<'_>, lock: &Lock, log_end: Nanos) -> Vec<Term> {
     let leases = lock.leases.iter();
+    // The last lease of each grant, by the grant's first event. A later lease overwrites an earlier lease in the map.
     let last_leases =
         HashMap::<Id, _>::from_iter(leases.map(|lease| (lock.grants[lease.grant].event, lease)));
     let mut terms = Vec::from_iter(lock.beliefs.iter().map(|belief| {
         let mut term = term(timeline, belief);
-        // A server logs the end of a lease that expires late, or not at all.
+        // When a lease expires, a server logs that late or not at all. In a server's log, the end of such a term therefore comes
+        // from the term's last lease.
         let last = belief.last.map(|id| timeline.record(id));
         let logged_expiry = last.filter(|it| it.op == Op::Lost).map(|it| it.start);
         if timeline.history.is_server_log

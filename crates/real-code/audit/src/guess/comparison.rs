@@ -6,24 +6,29 @@ use crate::error::Error;
 use crate::history::History;
 use crate::report::{Finding, PropertyResult, Report, Verdict};
 
-/// Judges one reading of a log.
+/// A function that checks all properties in one reading of a log.
 pub(super) type Judge<'a> = &'a dyn Fn(&History) -> Result<Report, Error>;
 
 /// The reading in which a finding appears.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Reading {
+    /// The reading that the audit uses by default.
     Assumed,
+    /// The second reading that is tried.
     Other,
 }
 
 /// Ranks a result by its severity. A more serious result has a lower rank.
+///
+/// The flag is true if the result does not count against the audit, because nothing was seen or its findings are tolerated
+/// (`is_note`). The verdicts are ordered from `Violated` to `NotAsked`, and `NotAsked` ranks the same as `NotSeen`.
 fn rank(result: &PropertyResult) -> (bool, Verdict) {
     let verdict = result.verdict.min(Verdict::NotSeen);
     (result.is_note || verdict == Verdict::NotSeen, verdict)
 }
 
-/// Where two reports differ, keeps the more serious findings as *possible*. `condition` completes the sentence
-/// "That is so if" for each of them.
+/// Where two reports differ, keeps the more serious findings as *possible*. `condition` completes the sentence "This finding applies
+/// only if" for each of these findings.
 pub(super) fn doubt_differences(
     report: &mut Report,
     other: Report,

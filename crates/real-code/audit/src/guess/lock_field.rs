@@ -1,4 +1,7 @@
-//! Tries an ignored field as the name of the lock.
+//! Checks a log again for each ignored field that may be the name of the lock, such as `key` or `resource`.
+//!
+//! An *ignored* field is a field that the user has not mapped to the audit's format. Without the name, the events of different locks
+//! look like events of one lock. If the two checks disagree about a property, its findings are reported as only *possible*.
 
 use std::collections::HashMap;
 
@@ -30,6 +33,8 @@ pub(super) fn check(history: &History, judge: Judge<'_>) -> Result<Report, Error
 /// The history in which `field` names the lock. An event without the field belongs to the last lock that its client named.
 fn with_lock(history: &History, field: &LockField) -> History {
     let mut other = history.clone();
+    // Only the hashes of the field's values are stored. A hash stands for a known lock if it is the hash of that lock's name, and
+    // otherwise gets a new name.
     let mut locks = HashMap::<u64, Name>::new();
     for lock in history.records.iter().filter_map(|record| record.lock) {
         locks.insert(LockField::hash(history.text(lock)), lock);

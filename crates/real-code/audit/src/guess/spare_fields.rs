@@ -1,4 +1,8 @@
-//! Tries an ignored field as the `ttl` or as `based-on`.
+//! Checks a log again for each ignored field whose name suggests that it means `ttl` or `based-on`.
+//!
+//! An *ignored* (or *spare*) field is a field that the user has not mapped to the audit's format. `ttl` is the length of a lease,
+//! and `based-on` is the version of the data from which a write was computed. If the two checks disagree about a property, its
+//! findings are reported as only *possible*.
 
 use super::comparison::{Judge, Reading, doubt_differences};
 use crate::error::Error;
@@ -35,6 +39,7 @@ pub(super) fn check(history: &History, judge: Judge<'_>) -> Result<Report, Error
     Ok(report)
 }
 
+/// A copy of the history in which `field` has the meaning that its name suggests.
 fn with_field(history: &History, field: &SpareField) -> History {
     let mut other = history.clone();
     for record in &mut other.records {

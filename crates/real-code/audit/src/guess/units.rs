@@ -1,4 +1,9 @@
-//! Tries another unit for times and leases. A wrong unit hides overlaps, or makes them up.
+//! Checks a log again with another unit for its times or leases, if the unit is uncertain. A wrong unit can hide an overlap, or show
+//! an overlap that did not happen.
+//!
+//! The unit is uncertain only for a *plain* number, which is written without a unit. For example, a number that looks like a Unix
+//! time in seconds can also be a machine's uptime in milliseconds. If two checks disagree about a property, its findings are
+//! reported as only *possible*.
 
 use super::comparison::{Reading, doubt_differences};
 use super::lease_unit::{self, other_unit};
@@ -46,6 +51,7 @@ fn check_with_likely_leases(
     Ok(report)
 }
 
+/// The options with `--ttl` read in the unit `to` instead of the unit `from`. Nothing changes unless the option is a plain number.
 fn reread_option(options: &Options, is_plain: bool, [from, to]: [Unit; 2]) -> Options {
     let mut options = options.clone();
     if is_plain {
@@ -54,7 +60,8 @@ fn reread_option(options: &Options, is_plain: bool, [from, to]: [Unit; 2]) -> Op
     options
 }
 
-/// The two units are those of the `numbers` in each report.
+/// Marks the findings on which two reports differ as *possible*, and says which unit each finding needs. `numbers` is the word
+/// "times" or "leases". `report` was made with `assumed_unit`, and `other` with `other_unit`.
 fn doubt_units(
     report: &mut Report,
     other: Report,

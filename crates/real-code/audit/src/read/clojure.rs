@@ -1,11 +1,14 @@
-//! Rewrites what Clojure prints and the EDN reader refuses, such as `5N`, `##NaN` and `"\u0000"`. These turn up in errors
-//! and other fields that the import never reads.
+//! Rewrites the values that Clojure prints but the EDN parser rejects, such as `5N`, `##NaN` and `"\u0000"`.
+//!
+//! EDN is Clojure's data format, in which the testing tool Jepsen writes its histories. Such values appear in errors and in other
+//! fields that the audit never reads.
 
 use clojure_reader::edn;
 
 use super::{BadLine, json};
 
-/// The reader needs some hundred bytes for each level. A nested exception has about ten levels.
+/// The deepest nesting that is accepted. The parser needs a few hundred bytes for each level, and a nested exception has only about
+/// ten levels.
 const DEEPEST: usize = 1_000;
 
 /// The text with the same lines. Numbers lose their suffix, and those that still cannot be read become strings.
@@ -17,6 +20,8 @@ pub(super) fn to_edn(mut text: &str, line: u32) -> Result<String, BadLine> {
     // A tag or a `#_` is a level too, until a value follows it.
     let (mut brackets, mut tags) = (0_usize, 0);
     while let Some(first) = text.chars().next() {
+        // The length of the next token. `;` starts a comment, and a backslash starts a character literal. `None` means the rest of
+        // the text.
         let length = match first {
             '"' => {
                 text = copy_string(&text[1..], &mut output);

@@ -1,4 +1,4 @@
-//! Decompresses a file with gzip, and refuses other archives.
+//! Decompresses a file that is compressed with gzip, and rejects other compressed files and archives.
 
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 

@@ -12,6 +12,7 @@ const NULLS: [&str; 10] = [
     "null", "(null)", "\\N", "nil", "<nil>", "None", "NaN", "N/A", "#N/A", "-",
 ];
 
+/// The most fields that one line may have. The message below repeats this number.
 pub(super) const MOST_FIELDS: usize = 500_000;
 pub(super) const TOO_MANY_FIELDS: &str =
     "the line has more than 500,000 fields, or 64 MiB of their names; remove it";
@@ -52,6 +53,8 @@ impl<'a> Scalar<'a> {
         if let Some(Ok(number)) = text.strip_suffix(".0").map(str::parse) {
             return Scalar::Integer(number);
         }
+        // Look for a number with an exponent, perhaps with a decimal comma. A capital `E`, as in `1.77E+12`, is how a spreadsheet
+        // writes a number that it has rounded.
         match text.contains('+').then(|| text.replace(',', ".").parse()) {
             Some(Ok(_)) if text.contains("E+") => Scalar::Defective(
                 "a number that a spreadsheet has rounded (format its column as text)",
@@ -118,6 +121,7 @@ impl<'a> Scalar<'a> {
     }
 }
 
+/// The name and the value of each field of a line, in the order of the line.
 #[derive(Clone, Default)]
 pub(super) struct Entries<'a>(pub(super) Vec<(Cow<'a, str>, Scalar<'a>)>);
 

@@ -43,8 +43,9 @@ pub(super) fn line(
     require_text(buffer)
 }
 
-/// Refuses a line that no pattern could match, so that it does not pass for a line about something else. A
-/// truncation leaves a run of NUL bytes at the start of an ordinary log, and a message can have a stray one.
+/// Rejects a line with three or more separate runs of NUL bytes. No pattern could match such a line, so it would otherwise be
+/// mistaken for a line that is not about the lock. Two runs are allowed, because a truncation leaves a run at the start of an
+/// ordinary log, and a message can have a stray NUL byte.
 fn require_text(line: &[u8]) -> Result<(), String> {
     let mut runs = memchr::memchr_iter(0, line).filter(|at| line.get(at + 1) != Some(&0));
     if runs.nth(2).is_some() {
@@ -61,7 +62,8 @@ pub(super) fn as_str(bytes: &[u8]) -> &str {
     str::from_utf8(bytes).expect("the decoder writes UTF-8, and lines end between characters")
 }
 
-/// Checks that a line is not too long to be unwrapped.
+/// Checks that a line is not too long, and that there is enough memory to *unwrap* it, which means to take it out of the JSON in
+/// which log collectors have wrapped it.
 pub(super) fn require_for_line(line: &[u8], memory: &mut Memory) -> Result<(), String> {
     if line.len() > LONGEST_LINE {
         return Err(format!(
@@ -69,13 +71,14 @@ pub(super) fn require_for_line(line: &[u8], memory: &mut Memory) -> Result<(), S
             LONGEST_LINE >> 20
         ));
     }
-    // Each level of nesting is copied when it is unwrapped.
+    // Each level of nesting is copied when it is unwrapped. The factor is an estimate of the bytes needed for each byte of the line.
     memory.require(line.len().saturating_mul(12))
 }
 
 /// Checks that there is room for a parser that stores every value of a line.
 pub(super) fn require_for_values(text: &str, memory: &mut Memory) -> Result<(), String> {
     let longest = text.lines().map(str::len).max().unwrap_or(0);
+    // The factor is an estimate of the bytes that such a parser needs for each byte of text.
     memory.require(longest.saturating_mul(48))
 }
 

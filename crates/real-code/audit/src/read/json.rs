@@ -1,14 +1,17 @@
-//! Reads one JSON value, and places an error on its line.
+//! Reads one JSON value from a log, and words its errors for the user. A `BadLine` is the number of a line with a message about it.
 
 use serde::Deserialize;
 
 use super::BadLine;
 
+/// The number of the line on which `text` ends, if it starts on the line with the number `line`.
 pub(super) fn line_after(line: u32, text: &[u8]) -> u32 {
     let breaks = text.iter().filter(|it| **it == b'\n');
     breaks.fold(line, |line, _| line.saturating_add(1))
 }
 
+/// Reads the first value of `text`, which starts on the line with the number `line`. Returns the value and the offset of its end in
+/// bytes.
 pub(super) fn read_json<'a, T: Deserialize<'a>>(
     text: &'a str,
     line: u32,

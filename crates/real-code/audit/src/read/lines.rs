@@ -1,4 +1,7 @@
 //! Numbers the lines of a file, and joins those that a container runtime has split.
+//!
+//! A runtime that follows the Container Runtime Interface (CRI) of Kubernetes writes a long line in several *parts*. The parts of
+//! `stdout` and `stderr` can be interleaved, so each of these *streams* is joined separately.
 
 use std::collections::BTreeMap;
 use std::io::BufRead;
@@ -14,7 +17,8 @@ pub(super) struct Lines {
     partial: BTreeMap<&'static str, (u32, Vec<u8>)>,
 }
 
-/// A line in the CRI format: `TIME stdout P text`. The last part of a line has `F` for `P`.
+/// One part of a line in the CRI format: `TIME stdout P text`. The last part has `F` in place of `P`. The `header` is everything
+/// before the text.
 struct Part<'a> {
     stream: &'static str,
     is_last: bool,
@@ -23,7 +27,8 @@ struct Part<'a> {
 }
 
 impl Lines {
-    /// Replaces the buffer with the next whole line, and returns the number of its first part.
+    /// Replaces the buffer with the next whole line, and returns the line number of its first part. Returns `None` at the end of the
+    /// file.
     pub(super) fn read(
         &mut self,
         input: &mut impl BufRead,
@@ -35,6 +40,7 @@ impl Lines {
                 (self.count.checked_add(1)).ok_or("the file has too many lines; split it")?;
             input::line(input, buffer, memory)?;
             let whole = match Part::of(buffer) {
+                // At the end of the file, each call returns one of the lines that are still unfinished.
                 None if buffer.is_empty() => self.partial.pop_first().map(|(_, line)| line),
                 None => return Ok(Some(self.count)),
                 Some(part) => {

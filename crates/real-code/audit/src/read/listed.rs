@@ -1,12 +1,15 @@
-//! Names for a message, of which a log can have any number.
+//! Collects names from a log for an error message or a warning. A log can have any number of names, so the list is limited.
 
 use std::collections::BTreeSet;
 use std::fmt;
 
+/// The most names that a message shows.
 const MOST: usize = 10;
+/// The most characters that a message shows of each name.
 const LONGEST: usize = 40;
 
-/// The first few distinct names.
+/// The first few distinct names. One name and one character more than the limits are kept, so that the message can say that it has
+/// left something out.
 #[derive(Debug, Default)]
 pub(super) struct Listed(BTreeSet<String>);
 
@@ -30,7 +33,7 @@ impl Listed {
         (!self.0.is_empty()).then(|| format!("{what}: {self}"))
     }
 
-    /// How to have these unmapped events read, unless there are none.
+    /// Treats the names as events that the user has not mapped, and says how to map them. Returns `None` if there are no names.
     pub(super) fn advice_on_events(&self) -> Option<String> {
         self.titled(
             "Translate an event that takes the lock with `--map acquire=WORD`, and a write with \

@@ -1,4 +1,4 @@
-//! Lines of the form `key=value key="a value"`, with or without a comma after each pair.
+//! Parses the log format *logfmt*: lines of the form `key=value key="a value"`, with or without a comma after each pair.
 
 use winnow::ascii::take_escaped;
 use winnow::combinator::{alt, opt, preceded, repeat};
@@ -9,8 +9,8 @@ use winnow::{Parser, Result};
 use super::entries::{Entries, MOST_FIELDS, Scalar};
 use crate::stamp;
 
-/// The pairs of a line. Words before the first are a prefix, such as a time; later ones are keys without a value.
-/// It stops after one pair too many, which the caller refuses.
+/// The keys and values of a line. Words before the first pair are a prefix, such as a time, and are skipped. Later words are keys
+/// without a value. Parsing stops after one pair more than `MOST_FIELDS`, and the caller then rejects the line.
 pub(super) fn entries(line: &str) -> Entries<'_> {
     let Some((prefix, _)) = line.split_once('=') else {
         return Entries::default();
@@ -48,19 +48,23 @@ fn value<'a>(input: &mut &'a str) -> Result<Scalar<'a>> {
     alt((quoted('"'), quoted('\''), bare)).parse_next(input)
 }
 
-/// The length of a timestamp that has spaces, but no quotes.
+/// If `text` starts with a timestamp that has spaces but no quotes, as in `2026-03-04 10:00:00 level=info`, returns the length of
+/// that timestamp.
 fn spaced_time(text: &str) -> Option<usize> {
+    // The text before the next key.
     let until_key = text
         .split_once('=')
         .map_or(Some(text), |it| Some(it.0.rsplit_once(' ')?.0))?;
     let first_word = until_key.find(':').and_then(|_| until_key.find(' '))?;
     let (place, stamp) = stamp::in_text(until_key, None).next()?;
+    // Three digits after the seconds and a space may be milliseconds, so they are kept as a part of the value.
     let number = stamp.ok().and_then(|it| it.later_number);
     let end = place.end + number.map_or(0, |_| " 000".len());
     (place.start == 0 && end > first_word).then_some(end)
 }
 
-/// The escapes are those of JSON. A value that has others is kept as it is written.
+/// A parser for a value between two `quote` characters. The escapes are those of JSON. A value with any other escape is kept as it
+/// is written.
 fn quoted<'a>(quote: char) -> impl FnMut(&mut &'a str) -> Result<Scalar<'a>> {
     move |input| {
         let content = take_escaped(take_till(1.., [quote, '\\']), '\\', any);

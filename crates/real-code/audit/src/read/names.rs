@@ -1,5 +1,7 @@
-//! The names of the fields of events and log lines.
+//! The names of the fields in the audit's own format, and the names under which loggers and log collectors store a line's text and
+//! time.
 
+/// The fields of an event in the audit's own format. The constants below are indexes into this array.
 pub(super) const NAMES: [&str; 14] = [
     "op", "result", "client", "host", "lock", "data", "start", "end", "ttl", "token", "version",
     "based-on", "owner", "seq",
@@ -44,7 +46,7 @@ pub(super) const MESSAGES: [&str; 13] = [
     "@m",
     "@mt",
 ];
-/// The fields in which they keep its time.
+/// The fields in which collectors and loggers keep the time of a line.
 pub(super) const TIMES: [&str; 8] = [
     "ts",
     "time",
@@ -62,6 +64,7 @@ pub(super) fn is_named(path: &str, names: &[&str]) -> bool {
     let dot = path.bytes().rposition(|byte| byte == b'.');
     let key = &path[dot.map_or(0, |dot| dot + 1)..];
     let bare = key.trim_start_matches(['@', '_']);
+    // A name that itself starts with `@`, such as `@m`, must match the key exactly.
     let has_mark = bare.len() < key.len();
     names
         .iter()

@@ -1,4 +1,9 @@
-//! Keeps the ignored fields whose names suggest a holder, a lease or the basis of a write.
+//! Keeps the values of ignored fields whose names suggest that they identify a holder, or mean `ttl` or `based-on`.
+//!
+//! An *ignored* (or *spare*) field is a field that the user has not mapped to the audit's format. `ttl` is the length of a lease,
+//! and `based-on` is the version of the data from which a write was computed. The audit later tests whether these values would
+//! change a verdict. A field's *path* is its name after the names of the enclosing objects, as in `ctx.lease_ms`. The `Dialect` has
+//! the user's own mappings of fields.
 
 use std::sync::LazyLock;
 

@@ -1,4 +1,7 @@
 //! Fills in the messages that Logback and Serilog write as a template, with its values beside it.
+//!
+//! Logback's JSON has the template in `message` and the values in the array `arguments`. Serilog has the template in `@mt`, and each
+//! value in a field of its own.
 
 use std::borrow::Cow;
 
@@ -6,6 +9,7 @@ use serde_json::Value;
 
 use super::entries::Scalar;
 
+/// The path of a field, such as `log.message`, and its value.
 type Entry<'a> = (Cow<'a, str>, Scalar<'a>);
 
 /// Fills the template among the fields of one level of nesting.
@@ -51,7 +55,7 @@ fn in_order(template: &str, values: Vec<Value>) -> String {
 
 /// `{Name}`, `{@Name}` and `{Name:l}` stand for the field `Name`.
 fn by_name<'a>(template: &str, value: impl Fn(&str) -> Option<Cow<'a, str>>) -> String {
-    /// A template could repeat a long value without bounds.
+    /// The most placeholders that are filled. Without a limit, a template could repeat a long value any number of times.
     const MOST_VALUES: usize = 32;
     let mut parts = template.splitn(MOST_VALUES + 1, '{');
     let mut message = parts.next().unwrap_or_default().to_owned();

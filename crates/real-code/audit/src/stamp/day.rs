@@ -47,7 +47,7 @@ pub(super) fn name_patterns() -> [String; 2] {
 pub(super) struct Day {
     pub(super) year: Option<i16>,
     month_and_day: Option<(i8, i8)>,
-    /// From 1 for Monday.
+    /// The day of the week, counted from 1 for Monday.
     weekday: Option<i8>,
     /// Whether the year may follow the time of day, as in `Mar 4 10:00:00 2026`.
     may_precede_year: bool,
@@ -56,7 +56,7 @@ pub(super) struct Day {
 impl Day {
     /// Parses the text of a date. Returns `None` unless every word has a meaning.
     pub(super) fn parse(text: &str) -> Option<Day> {
-        // The most common form is read faster.
+        // A fast path for the most common form, `2026-03-04` followed by a space or `T`.
         if let [_, _, _, _, b'-', _, _, b'-', _, _, b' ' | b'T'] = text.as_bytes()
             && let (Ok(year), Ok(month), Ok(day)) =
                 (text[..4].parse(), text[5..7].parse(), text[8..10].parse())
@@ -67,6 +67,8 @@ impl Day {
                 ..Day::default()
             });
         }
+        // Collect the words for the year, the month and the day. Filler words, the weekday and suffixes such as the `th` of `4th`
+        // are left out.
         let (mut words, mut weekday) = (Vec::with_capacity(3), None);
         for word in text.split(|it: char| !it.is_alphanumeric()) {
             let letters = word.trim_start_matches(|it: char| it.is_ascii_digit());
@@ -84,7 +86,8 @@ impl Day {
         let is_month = |word| number_of(word, &MONTHS).is_some();
         let (year, month, day) = match words[..] {
             [] => return weekday.is_none().then(Day::default),
-            // klog and glog put the level first.
+            // A date without separators, as in `20260304` or `I0304`. The log formats klog and glog put a letter for the level
+            // first.
             [word] => {
                 let digits = word.trim_prefix(['I', 'W', 'E', 'F']);
                 let (rest, day) = digits.split_at_checked(digits.len().checked_sub(2)?)?;
@@ -99,7 +102,8 @@ impl Day {
         let year = match year.len() {
             0 => None,
             4 => Some(year.parse().ok()?),
-            // As in RFC 822. With other separators, the year may be first.
+            // A year of two digits, as in RFC 822, is read as 1950 to 2049. With `-` or `/` as separators, the year could also be
+            // the first number, so such a date is rejected.
             2 if is_month(month) && !text.contains(['-', '/']) => {
                 Some(1950 + (year.parse::<i16>().ok()? + 50) % 100)
             }

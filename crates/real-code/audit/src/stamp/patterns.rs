@@ -1,6 +1,7 @@
-//! Patterns that find timestamps. Each is compiled when it is first needed.
+//! The regular expressions that find timestamps. Each is compiled when it is first needed.
 //!
-//! They also match dates that are then refused, so that their times are not taken for times without a date.
+//! They also match dates that the parser then rejects. Otherwise the time after such a date would be mistaken for a time without a
+//! date.
 
 use std::sync::LazyLock;
 
@@ -10,17 +11,19 @@ use super::day::name_patterns;
 
 const DAY: &str = r"\d\d?(?:st|nd|rd|th)?";
 
-/// Up to the seconds.
+/// Matches a time of day up to its seconds, with the date before it if there is a date.
 pub(super) static STAMP: LazyLock<Regex> = LazyLock::new(|| {
     let [month, weekday] = name_patterns();
     let whole = whole_date(&month);
+    // The forms of a date that may be incomplete, such as `I0304` (klog), `3/4`, `Mar 4` and `4 Mar`.
     let other = format!(
         r"[IWEF]\d{{4}}|\d{{8}}|\d{{1,4}}[-/.]\d\d?(?:[-/.]\d{{1,4}})?|{month}(?: +|-){DAY}|\d\d?[- ]{month}|\d\d?[-/]{month}[-/]\d\d"
     );
     let date = format!(
         r"(?:{weekday},? +)?(?:(?:{whole})(?: {weekday}| at)?(?:[Tt]|[-_:,;|@\[\]\s]+)|(?:{other})(?:[T_]|,?\s+| @ ))"
     );
-    // Elsewhere in a line, the first number of these may be something else.
+    // These forms, such as `2026 Mar 4` and `4 Mar 26`, count only at the start of a line or after a weekday. Elsewhere their first
+    // number may be something else.
     let leading =
         format!(r"^\[?20\d\d {month} +{DAY} |(?:^\[?\d|\b{weekday},? +\d?)\d {month} \d\d ");
     compile(&format!(r"(?:{leading}|\b(?:{date})?)\d\d?:\d\d:\d\d"))
@@ -42,16 +45,19 @@ pub(super) static OTHER_DATE: LazyLock<Regex> = LazyLock::new(|| {
     )
 });
 
-/// The times that only a field has: without seconds, padding or colons.
+/// Matches the times that are accepted only in a field of their own, and not in free text: times without seconds, leading zeros or
+/// colons.
 pub(super) static SHORT_TIME: LazyLock<Regex> =
     LazyLock::new(|| compile(r"(\d\d?):(\d\d?)(?::(\d\d?))?|T(\d\d)(\d\d)(\d\d)"));
 
+/// The pattern for a date that has a year of four digits, a month and a day. `month` is the pattern for the name of a month.
 fn whole_date(month: &str) -> String {
     format!(
         r"\d{{4}}[-/._](?:\d\d?|{month})[-/._]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{{4}}|{DAY}\.?[-/ ]{month},?[-/ ]\d{{4}}|{month} +{DAY},? \d{{4}}|[IWEF]?20\d{{6}}"
     )
 }
 
+/// Compiles a pattern in which `\d` and `\b` consider only ASCII characters.
 fn compile(text: &str) -> Regex {
     let ascii = text.replace(r"\d", "[0-9]").replace(r"\b", r"(?-u:\b)");
     Regex::new(&ascii).expect("a valid pattern")

@@ -1,4 +1,5 @@
-//! The profiles that are recognised without `--profile`.
+//! The profiles that are recognised without `--profile`. A *profile* is a set of rules that turn the lines of a library's own log
+//! into the events of an audit.
 
 use std::sync::LazyLock;
 

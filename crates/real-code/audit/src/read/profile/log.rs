@@ -1,4 +1,8 @@
-//! What the import keeps about each log and its lines until all files are read.
+//! What the audit keeps about each log and its lines until it has read all files.
+//!
+//! These logs are read with a *profile*, which is a set of *rules* that turn a library's own log lines into events. A line that a
+//! rule has matched gets a `Record` in the history, and a `Mark` here. A *collector* is a program such as syslog, which can put its
+//! own time before the time that the logger has written. A *zone* is a time zone.
 
 use std::collections::BTreeMap;
 
@@ -15,14 +19,17 @@ use crate::zone::{Offset, Zone};
 /// What is known about a line beside its record.
 #[derive(Debug)]
 pub(super) struct Mark {
+    /// The index of the line's record in the history.
     pub(super) record: usize,
+    /// The index of the line's `Log`.
     pub(super) log: usize,
-    /// The index of the rule that has made it.
+    /// The index of the rule that has matched the line.
     pub(super) rule: Option<usize>,
     pub(super) meaning: Meaning,
     pub(super) has_client: bool,
+    /// Whether the text before the message may contain a time in an unknown format.
     pub(super) doubt: Option<Doubt>,
-    /// See [`super::earlier::lead`].
+    /// By how much another time in the rest of the line precedes the time that is used. See [`super::earlier::lead`].
     pub(super) lead: Option<Nanos>,
     /// The start time of the line, unless that time is a plain number.
     pub(super) stamp: Option<Stamp>,
@@ -49,7 +56,8 @@ pub(super) struct Log {
     pub(super) source: Option<Source<Name>>,
     /// Whether a rule of the profile fits any line of this log.
     pub(super) has_matches: bool,
-    /// See [`super::earlier::has_unread_number`]. One such event is enough.
+    /// Whether any event has a number that the profile does not read, and that could be a time. See
+    /// [`super::earlier::has_unread_number`].
     pub(super) has_unread_number: bool,
     /// Whether an event has no [`Mark::lead`]. The leads of the other events then do not matter.
     pub(super) lacks_lead: bool,
@@ -64,7 +72,7 @@ pub(super) struct Log {
     pub(super) other_lines: OtherLines,
     /// The timestamps of the last event in which a log collector's time precedes the event's own time.
     pub(super) wrapped_event: Option<Stamps>,
-    /// The first line whose time cannot be placed after a line of `activity`, by the number of that line.
+    /// Maps the number of a line in `activity` to the number of the first later line whose time cannot be determined.
     pub(super) untimed_after: BTreeMap<u32, u32>,
     /// The other lines and the marks, once their times are complete.
     pub(super) activity: Vec<Activity>,
@@ -73,7 +81,7 @@ pub(super) struct Log {
 }
 
 impl Log {
-    /// The times of its first and last line.
+    /// The earliest and the latest time of the log's lines.
     pub(super) fn period(&self) -> Option<(Nanos, Nanos)> {
         let times = || self.activity.iter().map(|it| it.time);
         times().min().zip(times().max())

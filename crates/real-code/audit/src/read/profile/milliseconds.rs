@@ -1,4 +1,8 @@
-//! In `10:00:00 250`, the number may be milliseconds, a process id or a status. The file as a whole shows which.
+//! Decides whether the number in a timestamp such as `10:00:00 250` is milliseconds, or something else such as a process id or a
+//! status.
+//!
+//! One line cannot show that, so the decision is made for a whole file. The number is the `later_number` of a timestamp. A `Mark` is
+//! a log line that a rule of the profile has matched.
 
 use std::collections::BTreeSet;
 
@@ -11,11 +15,14 @@ use crate::time::{Nanos, SECOND};
 pub(super) fn complete(history: &mut History, file: &str, marks: &mut [Mark], logs: &mut [Log]) {
     let stamps = marks.iter().filter_map(|it| it.stamp);
     let plain = stamps.filter(|it| it.local % SECOND == 0 && it.zone.is_none());
+    // The whole seconds and the number of each timestamp that has neither a fraction nor a time zone. All of these timestamps must
+    // have such a number.
     let times: Option<Vec<_>> = plain.map(|it| Some((it.local, it.later_number?))).collect();
     let Some(times) = times.filter(|it| !it.is_empty()) else {
         return;
     };
-    // An id or a status has no leading zero, repeats, and has no order within a second.
+    // An id or a status does not have a leading zero, has few different values, and is not sorted within a second. So the numbers
+    // are milliseconds if they vary and some have a leading zero, or if they are sorted within each second and most of them differ.
     let numbers = BTreeSet::from_iter(times.iter().map(|it| it.1));
     let is_ordered = times
         .array_windows()

@@ -1,4 +1,7 @@
-//! Refuses to compare times that have a zone with times that have none.
+//! Rejects logs in which the audit would have to compare times that have a time zone with times that do not.
+//!
+//! A time without a zone is called *local*. A `Mark` is a log line that a rule of the profile has matched, and a *hold* is a period
+//! in which a client believes that it holds the lock. `MOST_AHEAD` is the largest offset of any zone from UTC.
 
 use std::collections::BTreeMap;
 
@@ -9,17 +12,21 @@ use crate::error::Error;
 use crate::history::{History, Name};
 use crate::time::Nanos;
 
-/// The events of one lock that have a zone, or those that have none.
+/// Either all events of one lock that have a zone, or all its events that do not have a zone.
 struct Group {
+    /// The index of the record of the group's first event.
     first: usize,
     has_several_clients: bool,
+    /// From this time to `until`, the clients of the group may have held the lock.
     from: Nanos,
     until: Nanos,
 }
 
-/// The zone does not matter for a process that never holds, for another lock, or for holds that no zone brings together.
+/// Fails if a missing zone could change a verdict. The zone does not matter for a process that never holds the lock, for events of
+/// different locks, or for holds that are too far apart to overlap in any zone.
 pub(super) fn check(history: &mut History, marks: &[Mark], logs: &[Log]) -> Result<(), Error> {
-    // The mark of a process without a role has no timestamp of its own.
+    // If a log does not show whether its process is the holder, the mark for that process does not have a timestamp of its own. The
+    // other lines of the log then decide.
     let is_local = |mark: &Mark| match mark.stamp {
         Some(_) => calendar::zone_of(mark, &logs[mark.log]).is_none(),
         None => logs[mark.log].has_local_lines,
@@ -33,13 +40,14 @@ pub(super) fn check(history: &mut History, marks: &[Mark], logs: &[Log]) -> Resu
     let records = &history.records;
     let only_lock = history.only_lock();
     let periods = Vec::from_iter(logs.iter().map(Log::period));
+    // The key is the lock, and whether the times are local.
     let mut groups = BTreeMap::<(Option<Name>, bool), Group>::new();
     for mark in marks
         .iter()
         .filter(|mark| matches!(mark.meaning, Meaning::Event(_)))
     {
         let record = &records[mark.record];
-        // A hold can reach to the ends of its log, but a lease beyond them.
+        // A hold can reach only to the start and the end of its log, but a lease can reach beyond them.
         let period = periods[mark.log].filter(|_| history.logs_only_holds);
         let (from, until) = period.unwrap_or((Nanos::MIN, Nanos::MAX));
         let group = groups

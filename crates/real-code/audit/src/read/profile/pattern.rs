@@ -1,4 +1,4 @@
-//! The regular expressions that users write.
+//! Compiles the regular expressions that users write in a profile or pass to `--restart`, and words their errors.
 
 use std::str::FromStr;
 

@@ -1,4 +1,8 @@
 //! Rejects a log line about a lock that runs into a line with another layout, where `joined` cannot split the two lines.
+//!
+//! Two lines run into each other if the line break between them is lost, as can happen when two processes write to one file. The
+//! module `joined` splits them if both have the same header. A `Mark` is a line that a *rule* of the profile has matched. A profile
+//! has a `kind` if it is for a leader election or for tasks. A *candidate* is a client that waits for the lock.
 
 use std::collections::BTreeMap;
 
@@ -8,9 +12,9 @@ use crate::error::Error;
 use crate::history::History;
 use crate::stamp;
 
-/// Whether a rule fits both before and after a second time in the message.
+/// Whether the message has a second time of day, and rules match both the text before that time and the text after it.
 pub(super) fn has_two_events(profile: &Definition, found: &Match<'_>) -> bool {
-    /// Each costs a search of the whole message.
+    /// The most times of day that are tried. Each of them costs a search of the whole message.
     const MOST_TIMES: usize = 8;
     let patterns = profile.patterns.as_ref().filter(|_| profile.kind.is_some());
     let mut times = stamp::clocks(found.message).skip(1).take(MOST_TIMES);
@@ -22,12 +26,16 @@ pub(super) fn has_two_events(profile: &Definition, found: &Match<'_>) -> bool {
     })
 }
 
-/// The name of a lock can end its line, and so take in the next line's first word or be cut off. An election logs each lock
-/// more than once, so the only line with a name that differs just so from another is refused.
+/// Rejects a line whose lock name seems to be damaged by a lost line break.
+///
+/// A name at the end of a line can absorb the first word of the next line, or can be cut off. An election logs each lock more than
+/// once. So a line is rejected if it is the only line with its name, and that name is another lock's name with a word added or
+/// removed at the end.
 pub(super) fn check_names(history: &History, marks: &[Mark]) -> Result<(), Error> {
     /// The longest name of a Kubernetes Lease, including its namespace.
     const LONGEST_NAME: usize = 320;
-    // For each name, its only line, unless that is a candidate's.
+    // For each name, the record of its only line. The value is `None` if the name has several lines, or if its line comes from a
+    // candidate.
     let mut names = BTreeMap::<&str, Option<usize>>::new();
     for mark in marks {
         if let Some(lock) = history.records[mark.record].lock {
@@ -38,7 +46,8 @@ pub(super) fn check_names(history: &History, marks: &[Mark]) -> Result<(), Error
                 .or_insert(record);
         }
     }
-    // `job-2` and `jobs` are ordinary names beside `job`.
+    // Whether the extra end of the longer name looks like a word from another line. It does not in `job-2` and `jobs`, which are
+    // ordinary names beside `job`.
     let is_word = |rest: &str| {
         !rest.starts_with(['-', '.', '_', '/'])
             && (rest.len() > 2 || !rest.starts_with(char::is_alphanumeric))

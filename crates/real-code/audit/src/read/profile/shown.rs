@@ -1,4 +1,7 @@
 //! Classifies what a log line shows about the process that wrote it, such as a start, a shutdown or a use of the lock.
+//!
+//! The audit needs this to decide how long a process may have held a lock whose release it has not logged. A *profile* is the set of
+//! rules and patterns with which a library's log is read. A line that matches a `skip` rule does not become an event.
 
 use crate::stamp::Stamp;
 use crate::time::Nanos;
@@ -29,12 +32,15 @@ pub(super) enum Shows {
     LockUse,
     /// A rule skips the line, for example because it is an error of the lock service.
     Skipped,
-    /// The line fits the profile's pattern of the same name. This also applies to the next three variants.
+    /// The line matches the profile's pattern `startup`, for the lines that a process logs while it starts.
     Startup,
+    /// The line matches the profile's pattern `shutdown`, for the lines that a process logs while it stops.
     Shutdown,
+    /// The line matches the profile's pattern `release`, after which a leader is assumed to do no more work.
     Release,
+    /// The line matches the profile's pattern `releasing`. A leader that has lost the lock may still work until the last such line.
     Releasing,
-    /// The line fits the profile's pattern for a start.
+    /// The line matches the profile's pattern `restart`, for the lines that only a new process logs.
     Restart,
     /// The line fits a pattern that the user has given with `--restart`.
     StatedRestart,

@@ -1,4 +1,7 @@
-//! The prefixes with which log collectors name a process.
+//! Reads the prefix with which a log collector, such as `kubectl logs`, stern or syslog, says which process has written a line.
+//!
+//! The audit uses this *source* to separate the lines of several processes in one file. klog is the log format of Kubernetes, and
+//! its header looks like `I0304 10:00:00.000000 7 main.go:10]`.
 
 use std::borrow::Cow;
 use std::sync::LazyLock;
@@ -15,7 +18,7 @@ pub(super) struct Source<Text> {
     pub(super) pid: Option<u32>,
 }
 
-/// The first that matches counts.
+/// The patterns of the known prefixes. The first pattern that matches is used. Their groups are named after the fields of `Source`.
 const PREFIXES: [&str; 9] = [
     // kubectl logs --prefix
     r"^\[pod/(?<name>[^/\]]+)(?:/(?<unit>[^\]]+))?",
@@ -29,7 +32,8 @@ const PREFIXES: [&str; 9] = [
     r"^(?<name>\.{0,2}/[^\s=:]+):(?:[IWEF][0-9]{4} |[0-9]{4}-|\{)",
     // syslog and journald
     r"(?::[0-9]{2}\S*(?: [A-Z]{3,5}| [-+][0-9]+)?|^\[? *[0-9]+\.[0-9]+\]?) (?<name>[^\s\[]+) (?<unit>[^\s\[]+)\[(?<pid>[0-9]+)\]:",
-    // Without a process id, only a second header tells a host and a service from a level and a logger.
+    // syslog without a process id. Only a second header then distinguishes a host and a service from a log level and a logger's
+    // name.
     r"^(?:[A-Z][a-z]{2} +[0-9]+ |[-0-9]+T)[0-9]{2}:\S+ (?<name>[-.a-zA-Z0-9]*[a-z0-9]) (?<unit>[^\s\[:]+): (?:[IWEF][0-9]{4} |[0-9]{4}-|\{|(?:INFO|WARNING|ERROR): )",
     // logcli
     r#"[{ ]pod="(?<name>[^"]+)"#,

@@ -1,4 +1,8 @@
-//! Tells apart the tasks that one process runs at the same time under one lock.
+//! Distinguishes the tasks that one process runs at the same time under one lock.
+//!
+//! The audit finds overlaps only between different clients, so each further thread gets a client name of its own. A `Mark` is a log
+//! line that a rule of the profile has matched. The meaning `NewHold` is the start of a task, `Idle` says that the process does not
+//! hold the lock, and `Drop`, `Lost` and `Demoting` are ends.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -7,9 +11,11 @@ use super::log::Mark;
 use crate::event::Op;
 use crate::history::History;
 
-/// Two starts and then two ends are two threads, and each becomes a client. The marks are one client's, sorted by time.
+/// Treats two starts that are followed by two ends as two threads, and makes each thread a client. The marks must belong to one
+/// client, and be sorted by time.
 pub(super) fn separate(history: &mut History, marks: &mut [Mark]) {
-    // A start without an end is that of a killed process.
+    // First collect in `paired` the indexes of the ends and of the starts that have an end. A start without an end comes from a
+    // process that was killed. A line with the same meaning and time as the previous line is a duplicate, and is skipped.
     let (mut starts, mut paired, mut previous) = (Vec::new(), BTreeSet::new(), None);
     for (index, mark) in marks.iter_mut().enumerate() {
         let line = (mark.meaning, history.records[mark.record].start);
@@ -24,7 +30,8 @@ pub(super) fn separate(history: &mut History, marks: &mut [Mark]) {
             _ => {}
         }
     }
-    // The task that starts first ends first. Then the skew can explain an end that is logged late.
+    // Then number the threads from 1, and reuse the `free` number of a thread that has ended. Assume that the task that starts first
+    // also ends first, so that the allowed clock skew can explain an end that is logged late.
     let (mut running, mut free) = (VecDeque::new(), BTreeSet::new());
     for mark in paired.into_iter().map(|it| &marks[it]) {
         let thread;

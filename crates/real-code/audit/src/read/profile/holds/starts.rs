@@ -1,4 +1,8 @@
-//! A plain `hold` can be the start of a hold, as `became leader` is, or a line that a holder repeats.
+//! Decides whether a line with the meaning `hold` starts a new hold, as `became leader` does, or is a line that a holder keeps
+//! repeating.
+//!
+//! A *hold* is a period in which a client believes that it holds the lock. A `Mark` is a log line that a *rule* of the profile has
+//! matched. A client's *activity* is all of its lines, including the lines that are not about the lock.
 
 use std::collections::BTreeSet;
 
@@ -9,13 +13,16 @@ use crate::read::profile::Meaning;
 use crate::read::profile::log::Mark;
 use crate::read::profile::restart::{self, Logged};
 
-/// For a profile that has no other rule for a start. A `hold` rule marks one, unless some holder logs its line during a hold.
-/// If that rule also fits the first line of a hold, each of its lines may still be a start, after a crash.
+/// Marks the starts of holds, for a profile that does not have a rule for starts.
+///
+/// The lines of a `hold` rule are starts, unless some holder logs such a line during a hold. If a rule is repeated in this way but
+/// also matches the first line of a hold, each of its lines may still be a start that follows a crash.
 pub(super) fn mark<'a>(
     history: &mut History,
     marks: &mut [Mark],
     activity_of: impl Fn(Name) -> &'a [Logged<'a>],
 ) {
+    // `repeated` has the rules that match a line during a hold, and `opening` has the rules that match the first line of a hold.
     let (mut repeated, mut opening) = (BTreeSet::new(), BTreeSet::new());
     for_each_holder(history, marks, |history, marks| {
         let activity = activity_of(history.records[marks[0].record].client);
@@ -47,7 +54,8 @@ pub(super) fn mark<'a>(
     }
 }
 
-/// Whether `next` is a further line of the process that logged `last`, and not a copy or that of a restart.
+/// Whether `next` is a further line of the process that logged `last`. It is not if it is a duplicate of `last`, or if the process
+/// has restarted between the two lines.
 fn continues(history: &History, activity: &[Logged<'_>], last: &Mark, next: &Mark) -> bool {
     let [from, until] = [last, next].map(|mark| history.records[mark.record].start);
     let is_copy = (from, last.rule) == (until, next.rule);
