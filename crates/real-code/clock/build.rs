@@ -1,4 +1,7 @@
-//! Compiles the virtual clock, `preload/*.c`, for the targets that can preload it.
+//! Compiles `preload/*.c`, the C library that gives a program virtual time when it is loaded with `LD_PRELOAD`.
+//!
+//! The flag `virtual_time` is set only if the target is supported and the library compiles. Without that flag, `fencepost test` does
+//! not run.
 
 use std::env;
 use std::path::PathBuf;
@@ -35,7 +38,8 @@ fn main() {
         .arg(directory.join("clock.so"))
         .args(["-ldl", "-lpthread"])
         .status();
-    // Without this image, Go is only slower.
+    // The vDSO is the code that Linux maps into each process so that it can read the time without a system call. This image replaces
+    // it. Go programs also run without the image, only more slowly, so an empty file stands in if the image cannot be built.
     let image = directory.join("vdso.so");
     let has_image = target("ARCH") == "x86_64"
         && (compiler.to_command())
@@ -48,7 +52,8 @@ fn main() {
     if !has_image {
         std::fs::write(image, []).expect("OUT_DIR is writable");
     }
-    // An old compiler lacks C23, and an old glibc some of the functions. The other commands need neither.
+    // An old compiler does not support C23, and an old glibc does not have some of the functions. That is only a warning, because
+    // the other commands of Fencepost do not need the library.
     if status.is_ok_and(|it| it.success()) {
         println!("cargo::rustc-cfg=virtual_time\ncargo::metadata=supported=1");
     } else {

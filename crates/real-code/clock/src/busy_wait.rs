@@ -1,4 +1,8 @@
-//! Names the process that keeps running, and the calls that it repeats.
+//! Finds out which process keeps running, and which calls it repeats, when the programs under test never block.
+//!
+//! Virtual time advances only when all threads are blocked (*at rest*), so a busy wait stops a test. A *tree* is a process with all
+//! its descendants. `CALLS` is a word in the clock's shared file, in which the preloaded library or the tracer sets one bit for each
+//! kind of call that it sees.
 
 use std::io::Result;
 use std::time::Duration;
@@ -8,7 +12,8 @@ use nix::unistd::Pid;
 use super::{CALLS, Clock};
 use crate::quiescence::{Tree, processor_time};
 
-/// In the order of `enum call` in `preload/shared.h`. Each stands for its variants too.
+/// The name for each bit of `CALLS`, in the order of `enum call` in `preload/shared.h`. Each name also stands for the variants of
+/// its call, as `poll` does for `ppoll`.
 const NAMES: [&str; 9] = [
     "poll",
     "select",
@@ -20,11 +25,12 @@ const NAMES: [&str; 9] = [
     "recv",
     "clock_gettime",
 ];
-/// The processor time for which a process is watched.
+/// The processor time that a process must use to count as running. It is also the length of each sleep between two measurements.
 const SAMPLE: Duration = Duration::from_millis(50);
+/// The most sleeps before the search for a running process gives up.
 const MOST_NAPS: usize = 100;
 
-/// What a tree does instead of coming to rest.
+/// What a tree of processes does instead of blocking.
 pub struct BusyWait {
     /// The command line of the process that runs most.
     pub command: Vec<String>,
@@ -56,7 +62,8 @@ impl Clock {
         }))
     }
 
-    /// The tracer's side of `note_call` in `preload/clock.c`.
+    /// Sets the bit in `CALLS` for the system call with this number. The tracer calls this, as the library calls `note_call` in
+    /// `preload/clock.c`.
     #[cfg(target_arch = "x86_64")]
     pub(super) fn note_call(&self, number: nix::libc::c_long) -> Result<()> {
         use nix::libc;

@@ -1,4 +1,7 @@
-//! Seccomp filters. A process cannot remove one, and its children inherit it.
+//! Builds seccomp filters, with which Linux applies an action, such as an error or a stop for the tracer, to selected system calls.
+//!
+//! A process cannot remove a filter, and its children inherit the filter. A program under test may connect only to the ports that it
+//! is given. The *mechanism*, which is either the preloaded library or the tracer, checks each `connect` for that.
 
 use std::collections::BTreeMap;
 
@@ -10,10 +13,12 @@ use seccompiler::{
 
 use super::Mechanism;
 
-/// The fourth argument of a `connect` that `preload/sockets.c` has checked.
+/// A marker that `preload/sockets.c` passes as a fourth argument of `connect` after it has checked the address. The system call
+/// itself has only three arguments. The value is "fence" in ASCII.
 const CHECKED: u64 = 0x66_656e_6365;
 
-/// A system call, perhaps only if one of its arguments passes a test.
+/// The number of a system call, and an optional test of one of its arguments. A test consists of the index of the argument, a
+/// comparison, and the value to compare with.
 pub(super) type Rule = (libc::c_long, Option<(u8, SeccompCmpOp, u64)>);
 
 /// Applies `action` to the calls that match a rule, and allows the others. Several rules for one call must all have a test.
@@ -33,9 +38,11 @@ pub(super) fn compile(rules: Vec<Rule>, action: SeccompAction) -> BpfProgram {
         .expect("the filter is short, and build.rs has checked the processor")
 }
 
-/// Refuses the ways to open a connection that `mechanism` does not see.
+/// A filter that rejects the ways to open a connection that `mechanism` does not see: `io_uring`, TCP Fast Open and, under the
+/// library, a `connect` that has bypassed the library.
 pub(super) fn guard(mechanism: Mechanism) -> BpfProgram {
     let flag = libc::MSG_FASTOPEN.cast_unsigned().into();
+    // `argument` is the index of the call's flags.
     let with_fast_open = |argument| Some((argument, SeccompCmpOp::MaskedEq(flag), flag));
     let mut rules = vec![
         (libc::SYS_io_uring_setup, None),

@@ -1,4 +1,6 @@
-//! Finds out how a program is linked, which decides whether it can preload the library.
+//! Finds out how a program is linked, which decides whether it can get virtual time from the preloaded library.
+//!
+//! That library replaces functions of glibc, so it works only for a program that calls glibc through dynamic linking.
 
 use std::fs::File;
 use std::path::Path;

@@ -1,10 +1,10 @@
-//! The two ways in which a command can get the virtual clock.
+//! The two ways in which a program under test can get the virtual clock, which is a clock that only `fencepost test` advances.
 
 /// How a command gets the virtual clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mechanism {
-    /// The preloaded library replaces functions of glibc.
+    /// A library that is loaded with `LD_PRELOAD` replaces functions of glibc.
     Library,
-    /// A thread of the harness intercepts system calls.
+    /// A thread of `fencepost test` intercepts the program's system calls with `ptrace`.
     Tracer,
 }

@@ -1,4 +1,6 @@
-//! Takes the place of the tracer on processors whose registers it does not know.
+//! A stub that takes the place of the tracer on processors other than x86-64.
+//!
+//! The *tracer* gives a program virtual time by intercepting its system calls, for which it must know the processor's registers.
 
 use std::io;
 use std::io::Result;
@@ -11,11 +13,12 @@ use crate::quiescence::Tree;
 
 const OBSTACLE: &str = "tracing needs an x86-64 processor";
 
+/// The reason why tracing is not possible.
 pub(super) fn obstacle() -> Option<&'static str> {
     Some(OBSTACLE)
 }
 
-/// Never exists.
+/// This type has no values, because `spawn` always fails. Its other methods can therefore never be called.
 pub enum Tracer {}
 
 impl Tracer {

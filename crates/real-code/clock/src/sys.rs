@@ -15,7 +15,8 @@ use seccompiler::{BpfProgram, apply_filter};
 
 use super::Mechanism;
 
-/// Makes the child install `filters`. Under the tracer, the thread that spawns the child also traces it.
+/// Makes the child process install the seccomp `filters` before it runs its program, and makes it die with the thread that has
+/// spawned it. Under the tracer, that thread also traces the child with `ptrace`.
 pub(super) fn confine(command: &mut Command, mechanism: Mechanism, filters: Vec<BpfProgram>) {
     let is_traced = mechanism == Mechanism::Tracer;
     let prepare = move || {
@@ -27,7 +28,8 @@ pub(super) fn confine(command: &mut Command, mechanism: Mechanism, filters: Vec<
             ptrace::traceme()?;
         }
         for filter in &filters {
-            // Emulators have no seccomp. The library's own guard works without it.
+            // Emulators do not support seccomp. Only the tracer depends on the filters, because the preloaded library checks
+            // connections itself.
             if apply_filter(filter).is_err() && is_traced {
                 return Err(io::Error::last_os_error());
             }
@@ -38,14 +40,15 @@ pub(super) fn confine(command: &mut Command, mechanism: Mechanism, filters: Vec<
     unsafe { command.pre_exec(prepare) };
 }
 
-/// Sends a signal that no other thread can take.
+/// Sends a signal to one particular thread, so that no other thread of its process can receive the signal.
 pub(super) fn signal_thread(thread: Pid, signal: Signal) -> nix::Result<()> {
     // SAFETY: The call takes two integers.
     Errno::result(unsafe { libc::syscall(libc::SYS_tkill, thread.as_raw(), signal as i32) })
         .map(drop)
 }
 
-/// `nix` cannot report or pass on the real-time signals that glibc and Java use.
+/// The calls for a *tracee*, which is a thread that is traced with `ptrace`. The versions in `nix` cannot report or pass on the
+/// real-time signals that glibc and Java use.
 #[cfg(target_arch = "x86_64")]
 pub(super) mod tracing {
     use nix::errno::Errno;

@@ -1,4 +1,5 @@
-//! The files of threads in `/proc`, kept open: opening one costs several times as much as reading it.
+//! Reads the files in `/proc` that describe threads, and keeps them open, because opening such a file costs several times as much as
+//! reading it.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -15,7 +16,7 @@ static HIGHEST_DESCRIPTOR: LazyLock<RawFd> = LazyLock::new(|| {
     RawFd::try_from(limit / 2).unwrap_or(RawFd::MAX)
 });
 
-/// The open files of one process tree.
+/// The open files of one process and its descendants, by the id of the thread and the name of the file.
 #[derive(Default)]
 pub struct ThreadFiles(BTreeMap<(Pid, &'static str), File>);
 
@@ -35,17 +36,18 @@ impl ThreadFiles {
             }),
         };
         match length {
+            // A full buffer means that the file may be longer, so it is read again as a whole.
             Ok(length) if length == bytes.len() => fs::read_to_string(path()).ok(),
             Ok(length) => Some(String::from_utf8_lossy(&bytes[..length]).into_owned()),
             Err(_) => {
-                // Another thread may get its id.
+                // Close all files of the thread, because a new thread may get the same id.
                 self.0.retain(|it, _| it.0 != thread);
                 None
             }
         }
     }
 
-    /// Closes the files of all other threads.
+    /// Closes the files of all threads except `threads`.
     pub(super) fn retain(&mut self, threads: &[Pid]) {
         self.0.retain(|it, _| threads.contains(&it.0));
     }

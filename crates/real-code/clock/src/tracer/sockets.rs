@@ -1,4 +1,10 @@
-//! The connection guard, and the timeouts of sockets.
+//! Handles the intercepted system calls for sockets: it checks where a program connects to, and makes timeouts use virtual time.
+//!
+//! A program under test may connect only to the ports that it is given. The tracer stops a thread (the *tracee*) at each call, and
+//! returns an `Action`: let the call run, return a result without running it, or replace it with another call.
+//!
+//! A `connect` takes three steps. `on_connect` replaces it with a `setsockopt`. When that call returns, `check_connect` checks the
+//! address. If the address is allowed, the thread repeats the `connect`, and `on_connect` now lets it run.
 
 use std::net::{IpAddr, SocketAddr};
 use std::os::unix::fs::{FileTypeExt, MetadataExt};
@@ -10,7 +16,8 @@ use super::tracee::{Action, Call, Format, Outcome, Tracee, int};
 use crate::timed_socket_word;
 
 impl State {
-    /// First makes the thread set `TCP_NODELAY`, because Nagle's algorithm waits in real time. That succeeds only for TCP.
+    /// Makes the thread set `TCP_NODELAY` before it connects, because Nagle's algorithm waits in real time. Setting that option
+    /// succeeds only for TCP, which also tells `check_connect` the kind of the socket.
     pub(super) fn on_connect(&mut self, tracee: Tracee, call: Call) -> Outcome<Action> {
         let [socket, address, ..] = call.arguments;
         if self.thread(tracee).checked.take() == Some(call)
@@ -27,7 +34,7 @@ impl State {
         }))
     }
 
-    /// The result of a `connect` that is refused. Any other is to be repeated.
+    /// Returns the error for a `connect` to an address that is not allowed. `None` means that the thread must repeat the `connect`.
     pub(super) fn check_connect(
         &mut self,
         tracee: Tracee,
@@ -44,6 +51,8 @@ impl State {
         Ok(None)
     }
 
+    /// Handles `setsockopt` and `getsockopt` for the timeouts of a socket. The tracer keeps a timeout for receiving itself, and does
+    /// not pass it to the kernel. For both directions, the clock's shared file records which descriptors have a timeout.
     pub(super) fn on_socket_option(&mut self, tracee: Tracee, call: Call) -> Outcome<Action> {
         let [descriptor, level, option, value, ..] = call.arguments;
         if int(level) != libc::SOL_SOCKET
@@ -75,11 +84,12 @@ impl State {
     }
 }
 
-/// Reads a `sockaddr`, if it is one of the internet.
+/// Reads the `sockaddr` at `address` in the thread's memory. Returns `None` unless it is an IPv4 or IPv6 address.
 fn destination(tracee: Tracee, address: u64) -> Outcome<Option<SocketAddr>> {
     let (mut head, mut v4, mut v6) = ([[0; 2]; 2], [0; 4], [0; 16]);
     tracee.read(address, head.as_flattened_mut())?;
     let [family, port] = head;
+    // The offsets are those of the host's address in `sockaddr_in` and `sockaddr_in6`.
     let host = match u16::from_ne_bytes(family).into() {
         libc::AF_INET => tracee.read(address + 4, &mut v4).map(|()| IpAddr::from(v4)),
         libc::AF_INET6 => tracee.read(address + 8, &mut v6).map(|()| IpAddr::from(v6)),
