@@ -1,4 +1,4 @@
-//! The reasons for which a test cannot go on.
+//! The errors that end a run of `fencepost test` early.
 
 use std::fmt;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,9 +11,10 @@ pub type Result<T, E = Error> = std::result::Result<T, E>;
 /// Why a test or a server stopped early.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Error {
-    /// Bad input, a worker that breaks its contract, or a server that fails. The message has no prefix.
+    /// The input is invalid, a program under test does not behave as the test requires, or a server fails. The message does not
+    /// start with `error:`.
     Failed(String),
-    /// The stop flag was set.
+    /// The caller has set the flag that asks the test to stop.
     Interrupted,
 }
 

@@ -1,4 +1,8 @@
-//! The handshakes and heartbeats of a server file, which get no faults and are no renewals.
+//! Recognises the requests that a server file tells the test to ignore, such as handshakes and heartbeats.
+//!
+//! A *server file* describes a lock server for which `fencepost test` has no built-in support. Each of its `ignored-requests` and
+//! `ignored-patterns` is one *entry* here. The test does not inject faults at an ignored request, and does not count it as a renewal
+//! of the lock. A match is *loose* if the entry may match only the data of a request, as `PING` does in `SET SHIPPING`.
 
 use regex::bytes::{Regex, RegexBuilder};
 
@@ -21,7 +25,7 @@ pub(crate) struct IgnoredRequests {
     entries: Vec<Entry>,
     /// Whether a message that ends with a newline has a command on each line.
     pub(crate) has_lines: bool,
-    /// Whether a request gets faults after all, if an entry may match only its data.
+    /// Whether a request gets faults after all if its match is loose.
     pub(crate) excludes_loose_matches: bool,
 }
 
@@ -48,19 +52,23 @@ impl IgnoredRequests {
         self.entries.iter().map(|it| it.name.clone()).collect()
     }
 
-    /// In a protocol of lines, a command can follow a heartbeat at once.
+    /// Splits a message into its commands. In a protocol of lines, a real command can follow a heartbeat in the same message.
     fn commands<'a>(&self, bytes: &'a [u8]) -> impl Iterator<Item = &'a [u8]> + use<'a> {
         let has_lines = self.has_lines && bytes.ends_with(b"\n");
         bytes.split_inclusive(move |it| has_lines && *it == b'\n')
     }
 
+    /// Whether every command of the message matches an entry.
     pub(crate) fn matches(&self, bytes: &[u8]) -> bool {
         self.commands(bytes)
             .all(|command| self.entries.iter().any(|it| it.pattern.is_match(command)))
     }
 
-    /// Whether each command has an entry that matches at its start, and not somewhere within it, as `PING` does in
-    /// `SET SHIPPING`. Behind padding, such an entry matches where the command starts, or not at all. `^.*PING` does neither.
+    /// Whether each command has an entry that matches at the start of the command, so that the match is not loose.
+    ///
+    /// To find that out, the entry is tried again with padding before the command. It must then match exactly where the command
+    /// starts, or not at all if it is anchored with `^`. A pattern such as `^.*PING` matches from the start of the padding, and so
+    /// counts as loose.
     pub(crate) fn matches_from_start(&self, bytes: &[u8]) -> bool {
         const PADDING: &[u8] = &[b'~'; 64];
         self.commands(bytes).all(|command| {
@@ -72,7 +80,7 @@ impl IgnoredRequests {
         })
     }
 
-    /// Removes the entries because of which this request is ignored, if it is.
+    /// If this request is ignored, removes all entries that match it.
     pub(crate) fn stop_ignoring(&mut self, bytes: &[u8]) {
         if self.matches(bytes) {
             for command in self.commands(bytes) {

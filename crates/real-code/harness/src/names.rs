@@ -1,4 +1,4 @@
-//! The names of workers, and of the values of options.
+//! The names of workers, which are the processes under test, and the names that the command line uses for the values of options.
 
 use clap::ValueEnum;
 
@@ -15,6 +15,7 @@ pub(crate) fn name_of(value: &impl ValueEnum) -> String {
     value.map_or_else(String::new, |value| value.get_name().to_owned())
 }
 
+/// Parses the name of a value. `what` describes such a value in the error message, as in "a length of work".
 pub(crate) fn named<T: ValueEnum>(text: &str, what: &str) -> Result<T, String> {
     T::from_str(text, false).map_err(|_| {
         let names: Vec<_> = T::value_variants().iter().map(name_of).collect();

@@ -1,6 +1,12 @@
 //! The command-line options of `fencepost test`, their validation, and the settings that follow from them.
 //!
 //! The doc comments of the options are the text of `--help`.
+//!
+//! A test runs either *workers*, which are small programs that use a lock library, or *copies* of an *application*, which is the
+//! user's own program. A *schedule* is the work and the faults of one run, and a *search* runs many schedules. A *workload* says how
+//! long each worker works under the lock, and a *round* is one acquisition with its work and its release. In a *yield*, a worker
+//! lets the other workers go first. The *store* is the server with the data that the lock protects. A *defect* is a known kind of
+//! bug.
 
 use std::num::NonZeroUsize;
 use std::ops::RangeInclusive;
@@ -34,7 +40,8 @@ const WORKERS: &str = "Only for workers (-- COMMAND)";
 const DEFAULT_LEASE: Millis = 2000;
 const DEFAULT_BUDGET: usize = 1000;
 const DEFAULT_YIELDS: u8 = 2;
-/// Late starts and the early ends of pauses give an application the orders that a second yield would.
+/// An application needs only one yield. Its schedules also start copies late and end pauses early, which gives the orders that a
+/// second yield would give.
 const APPLICATION_YIELDS: u8 = 1;
 const DEFAULT_HORIZON: u64 = 6;
 
@@ -325,7 +332,7 @@ impl Options {
         }))
     }
 
-    /// Rejects the options that the server of a file cannot serve.
+    /// Rejects the options that the server of a server file does not support.
     fn validate_for(&self, file: &ServerFile) -> Result<()> {
         let problem = if self.lease < file.shortest_lease {
             let lease = duration_literal(file.shortest_lease);
@@ -456,7 +463,8 @@ impl Options {
         }))
     }
 
-    /// False for a failover that these servers cannot have.
+    /// Whether the servers allow this kind of fault. A failover needs a replica, and only Redis can keep its connections during a
+    /// failover.
     pub(crate) fn has_servers_for(&self, kind: Kind) -> bool {
         !kind.promotes_replica()
             || self.replicas > 0 && (self.server == ServerKind::Redis || !kind.keeps_connections())
@@ -492,10 +500,13 @@ impl Options {
         self.partition.unwrap_or(Partition::WHOLE)
     }
 
+    /// Whether `--partition` selects only a part of the search.
     pub(crate) fn is_part(&self) -> bool {
         self.partition() != Partition::WHOLE
     }
 
+    /// The workloads to run. If `--workload` gives only one length of work, that length is for the workers that get the lock first,
+    /// and the other workers do short work.
     pub(crate) fn workloads(&self) -> Vec<Workload> {
         if let Some(schedule) = &self.schedule {
             return vec![schedule.workload.clone()];
@@ -530,7 +541,8 @@ impl Options {
 
     pub(crate) fn most_workers(&self) -> usize {
         let workloads = self.workloads();
-        // Threads may run alone, but their lock is calibrated against a rival, as in the search.
+        // A schedule with two threads may have only one worker. The runs that first learn how the lock behaves still need a second
+        // worker, as they do in a search.
         let least = 1 + usize::from(self.schedule.as_ref().is_some_and(|it| it.has_threads));
         workloads
             .iter()
@@ -554,7 +566,7 @@ impl Options {
             && (self.tries(Kind::Crash) || self.tries(Kind::Cancel))
     }
 
-    /// The time to recover, unless it is left to the test.
+    /// The time that the copies of an application get to recover, if `--recovery` or the application's file gives that time.
     pub(crate) fn stated_recovery(&self) -> Option<Millis> {
         self.recovery.or(self.application?.recovery)
     }
@@ -567,23 +579,25 @@ impl Options {
         self.accept.contains(&Accepted::Defect(defect))
     }
 
-    /// Whether `--kinds` or `--schedule` asks for it.
+    /// Whether `--kinds` or `--schedule` explicitly asks for this kind of fault.
     pub(crate) fn names_kind(&self, kind: Kind) -> bool {
         self.kinds.contains(&kind) || self.schedule.iter().any(|it| it.has(|it| it == kind))
     }
 
+    /// Whether this kind of fault can be injected into the programs and servers of this test.
     pub(crate) fn supports(&self, kind: Kind) -> bool {
         match self.application {
             Some(it) => {
                 kind.applies_to_application() && it.servers.iter().any(|it| it.kind.supports(kind))
             }
-            // Every store can fail the work.
+            // A `WorkError` comes from the store, and every store supports it.
             None => {
                 kind == Kind::WorkError || kind.applies_to_workers() && self.server.supports(kind)
             }
         }
     }
 
+    /// Whether a search injects this kind of fault, either because `--kinds` lists it or by default.
     pub(crate) fn tries(&self, kind: Kind) -> bool {
         let is_default = !kind.breaks_server() && self.has_servers_for(kind) && self.supports(kind);
         self.kinds.contains(&kind) || self.kinds.is_empty() && is_default
@@ -662,7 +676,7 @@ impl Options {
         }
     }
 
-    /// Adds that command to the error of a run.
+    /// Adds the command that repeats the schedule to the error of a run.
     pub(crate) fn with_repeat_command(&self, error: Error, schedule: &Schedule) -> Error {
         let command = self.repeat_command(schedule);
         match error {

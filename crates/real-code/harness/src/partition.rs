@@ -1,6 +1,8 @@
-//! One of several parts of a search, which run on different machines.
+//! Divides the search of `fencepost test` into parts that can run on different machines (`--partition K/N`).
 //!
-//! The parts share no state. Each runs the schedules without faults, and those whose first fault or yield is its own.
+//! A *schedule* is the work and the faults of one run, and a *yield* is a point at which a worker lets the other workers go first.
+//! The parts do not share any state. Each part runs all schedules without faults, and the schedules whose first fault or yield
+//! belongs to that part.
 
 use std::fmt;
 use std::str::FromStr;
@@ -9,7 +11,7 @@ use crate::schedule::Schedule;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Partition {
-    /// From 1.
+    /// The number of this part, counted from 1.
     pub(crate) number: usize,
     pub(crate) count: usize,
 }
@@ -20,14 +22,17 @@ impl Partition {
         count: 1,
     };
 
+    /// Whether this part is responsible for the request with this number.
     pub(crate) fn has_request(self, request: u32) -> bool {
         self.has(request as usize)
     }
 
-    /// Unlike a hash, the sum spreads each kind of fault evenly. Unlike a position in the plan, it is the same on every
-    /// machine, even if their runs differ.
+    /// Whether this part runs the schedule. The decision uses a sum of the numbers that describe the schedule's start and its first
+    /// fault. Unlike a hash, the sum spreads each kind of fault evenly over the parts. Unlike a position in the list of planned
+    /// schedules, it is the same on every machine, even if their runs differ.
     pub(crate) fn has_schedule(self, schedule: &Schedule) -> bool {
         schedule.faults.first().is_none_or(|fault| {
+            // `workload.0[0]` is the length of the first worker's work.
             let start = schedule.workload.0[0] as usize + usize::from(schedule.is_late);
             self.has(start + fault.worker + fault.request as usize + fault.kind as usize)
         })

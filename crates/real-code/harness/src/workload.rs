@@ -1,4 +1,8 @@
-//! How long each worker works, and its text in a schedule.
+//! The *workload* of a run, which says how long each worker works while it holds the lock, and its notation, as in `long,short`.
+//!
+//! A *worker* is a small program that uses the lock library under test. Short work ends well within one lease, long work outlasts
+//! two leases, and endless work outlasts the run. A test of an application runs *copies* of that application instead, and its
+//! workload is written as in `copies-2`.
 
 use std::fmt;
 use std::str::FromStr;
@@ -8,7 +12,7 @@ use clap::ValueEnum;
 use crate::names::{MOST_WORKERS, WORKER_NAMES, name_of, named};
 use crate::time::Millis;
 
-/// Precedes the number of an application's copies.
+/// The text before the number of copies in the workload of an application.
 pub(crate) const COPIES: &str = "copies-";
 
 /// How long a worker stays in its critical section.
@@ -27,7 +31,7 @@ impl Work {
         match self {
             Work::Short => lease * 3 / 10,
             Work::Long => lease * 5 / 2,
-            // The longest timeout of Node and of `poll`.
+            // This is the longest timeout that Node and `poll` accept.
             Work::Endless | Work::Application => i32::MAX.unsigned_abs().into(),
         }
     }
@@ -38,7 +42,8 @@ impl Work {
 pub(crate) struct Workload(pub(crate) Vec<Work>);
 
 impl Workload {
-    /// A holder for each permit, and short rivals.
+    /// A workload in which the first workers, one for each permit of the lock, do the work `holder`. The other workers do short
+    /// work.
     pub(crate) fn of(holder: Work, permits: usize, workers: usize) -> Workload {
         let mut work = vec![Work::Short; workers];
         work[..permits.min(workers)].fill(holder);

@@ -1,4 +1,8 @@
 //! Groups the findings of `test` by defect. A *defect* is a named mistake of a lock library or a program, such as `unchecked-release`.
+//!
+//! A *schedule* is the work and the faults of one run, and an *example* is a violation of a property with the schedule that shows
+//! it. The `rules` decide which findings fail the test. The *expectations file* (`--expect`) lists the findings that the user
+//! expects.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -9,9 +13,10 @@ use super::rules::Standing;
 use crate::defect::Defect;
 use crate::findings::Example;
 
-/// All that was found of one defect.
+/// Everything that the search has found about one defect.
 pub(super) struct Found<'a> {
     pub(super) defect: Defect,
+    /// Whether the defect fails the test, is accepted or expected, or is only a note.
     pub(super) standing: Standing,
     /// The properties that it violates.
     pub(super) properties: Vec<&'static str>,
@@ -31,7 +36,8 @@ impl Report {
                 .map(|it| it.violation.property.name())
                 .collect();
             properties.dedup();
-            // The best example fails, and has no other defect.
+            // Put the best example first. Prefer an example that fails the test, then an example with fewer other defects, then a
+            // simpler schedule, and then a shorter run.
             examples.order_by(|it| {
                 (
                     !rules.fails(it),
@@ -56,7 +62,8 @@ impl Report {
         rules.defects().into_iter().map(found).collect()
     }
 
-    /// The defects that the expectations file lists, and that a complete search has not found.
+    /// The defects that the expectations file lists, and that a complete search has not found. A defect that was seen once, but
+    /// could not be confirmed by a second run, does not count as gone.
     pub(super) fn gone_defects(&self) -> BTreeSet<Defect> {
         let findings = &self.findings;
         let listed = self

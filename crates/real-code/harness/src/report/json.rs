@@ -1,4 +1,8 @@
 //! Renders the report of `fencepost test` as JSON. `docs/reference/test.md` describes the fields.
+//!
+//! A *schedule* is the work and the faults of one run, and an *example* is a violation with the schedule that shows it. The
+//! *evidence* for a violation is a *defect* (a known kind of bug), an *excuse* (a reason, such as a pause, for which the library is
+//! not to blame) or a *clue* (an observation that may explain the violation).
 
 use serde_json::{Value, json};
 

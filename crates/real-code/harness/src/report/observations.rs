@@ -1,4 +1,9 @@
-//! What was measured, and what may or may not be a defect.
+//! Words the measurements of `fencepost test`, and its warnings about *ambiguities*, which are behaviours that may or may not be
+//! bugs.
+//!
+//! A *waiter* is a worker that waits for the lock. A *handover* is the time from the end of a holder's work until a waiter has the
+//! lock, in a run without faults. A *takeover* is the time from a holder's crash until a waiter has the lock. A waiter *spins* if it
+//! sends requests without sleeping between them.
 
 use serde_json::{Value, json};
 
@@ -31,6 +36,7 @@ fn advice(ambiguity: Ambiguity) -> &'static str {
 }
 
 impl Report {
+    /// How many requests a waiter sends during one lease. Returns `None` if no wait was measured, or if the waiter spins.
     fn requests_per_lease(&self) -> Option<u64> {
         let wait = self.findings.observations.wait.filter(|it| !it.spins)?;
         Some((wait.requests * self.options.lease).div_ceil(wait.length))
@@ -72,7 +78,8 @@ impl Report {
 
     pub(super) fn ambiguities(&self) -> impl Iterator<Item = String> {
         let seen = &self.findings.observations;
-        // The clock counts milliseconds, so it cannot tell a sleep of one from a shorter one.
+        // The virtual clock counts whole milliseconds, so it cannot distinguish a sleep of one millisecond from a shorter sleep.
+        // `length` is the length of the wait in milliseconds.
         let may_spin = seen
             .wait
             .is_some_and(|it| !it.spins && it.requests > 0 && it.requests + 1 >= it.length);

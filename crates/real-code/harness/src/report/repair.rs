@@ -1,4 +1,9 @@
-//! Chooses the repair for a finding. A repair may only rely on what the finding's run has shown.
+//! Chooses the *repair* for a finding, which is the advice on how to fix it. A repair may only rely on what the finding's run has
+//! shown.
+//!
+//! An `Example` is a violation with the run that shows it. A *defect* is a known kind of bug, and has a standard repair. A *clue* is
+//! an observation that may explain a violation. For an application, the *premise* is what a comparison with passing runs has shown,
+//! such as a lost update. A *round* is one acquisition of the lock with its work and its release.
 
 use super::wording::joined;
 use crate::clue::Clue;
@@ -12,7 +17,8 @@ const AFTER_FAULT: &str = "The worker can take and use the lock again only if th
      again whatever the server may have lost, such as a connection, a session or a script.";
 
 impl Example {
-    /// The repair for one of its defects, or for its check. An application gets a repair only if its run shows the premise.
+    /// The repair for one defect of this example, or for the failed check of an application. An application gets a repair only if
+    /// its run shows a premise. The repairs of clues take precedence over the repair of the defect.
     pub(super) fn repair(&self, defect: Option<Defect>) -> Option<String> {
         if let Some(comparison) = &self.comparison {
             return comparison.premise.map(Premise::repair).map(str::to_owned);
@@ -31,7 +37,8 @@ impl Example {
         Some(repair.to_owned())
     }
 
-    /// Whether a worker has the defect only in a round after a fault that has struck this worker or its server.
+    /// Whether a worker has the defect only in a round after a fault that has affected this worker or its server. That suggests that
+    /// the worker keeps outdated state from before the fault.
     fn suggests_stale_state(&self, defect: Defect) -> bool {
         // These defects concern what the server stores or decides, or have a more exact repair.
         let has_other_cause = matches!(

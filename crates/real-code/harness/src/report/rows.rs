@@ -1,4 +1,7 @@
-//! The timelines of a report as rows, for drawing them.
+//! Turns the timelines of a report into rows, from which they can be drawn.
+//!
+//! A *timeline* lists the steps of one run, and a *schedule* is the work and the faults of that run. An *example* is a violation
+//! with the schedule that shows it, and a *defect* is a known kind of bug.
 
 use fencepost_document::collections::OrderBy;
 
@@ -11,15 +14,15 @@ use crate::names::worker_name;
 /// One row of a timeline.
 #[derive(Clone, Debug, Default)]
 pub struct Row {
-    /// Such as "0.600 s"; empty for a remark.
+    /// The time of the step, such as "0.600 s". It is empty if the row is a remark.
     pub time: String,
-    /// Whose step it is.
+    /// The name of the worker that takes the step.
     pub worker: Option<&'static str>,
     /// The server of a message.
     pub server: Option<String>,
     /// What kind of step it is.
     pub action: Action,
-    /// As in the text report.
+    /// The description of the step, as in the text report.
     pub text: String,
 }
 
@@ -28,6 +31,7 @@ impl Report {
     pub fn timelines(&self) -> Vec<(String, Vec<Row>)> {
         let rules = self.rules();
         let named = self.defects().into_iter();
+        // Each run to show is a title with the examples that occur in that run.
         let mut runs: Vec<_> = named
             .map(|it| {
                 (
@@ -36,6 +40,7 @@ impl Report {
                 )
             })
             .collect();
+        // Of the violations without a defect, keep one example of each class, and group the examples by their schedule.
         let mut others = rules.examples(|it| it.defects.is_empty());
         others.dedup_by_key(|it| it.violation.class());
         others.order_by(|it| (&it.schedule, it.violation.steps));
@@ -54,6 +59,7 @@ impl Report {
             let mut all = Vec::new();
             for (steps, text, example) in annotated(&examples) {
                 all.extend(rows(steps));
+                // A violation that cannot fail the test is drawn as an ordinary remark.
                 let action = if rules.decides(&example.violation.class()) {
                     Action::Violation
                 } else {

@@ -1,4 +1,7 @@
-//! The failures whose confirmation a stop has cut short. They neither fail the test nor let it pass.
+//! Reports the *undecided* failures, which neither fail the test nor let it pass.
+//!
+//! A failure counts only after a second run has confirmed it. A failure is undecided if the test was stopped, for example by
+//! `--timeout`, before that confirmation.
 
 use super::Report;
 use super::omitted::Omitted;
@@ -14,7 +17,7 @@ impl Report {
             .find(|it| it.violation.property == property)
     }
 
-    /// A clause for the first line.
+    /// The clause about undecided failures for the first line of the report.
     pub(super) fn undecided_summary(&self) -> Option<String> {
         let all = &self.findings.undecided;
         let names = all

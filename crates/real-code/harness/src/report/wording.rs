@@ -1,4 +1,4 @@
-//! Phrases that the parts of a report share.
+//! Functions that join and wrap the text of a report of `fencepost test`.
 
 pub(super) use fencepost_document::wording::counted as count;
 
@@ -9,6 +9,7 @@ pub(super) fn joined(items: impl IntoIterator<Item = impl ToString>, separator: 
 
 const WIDTH: usize = 100;
 
+/// An indented label with its text. The text starts after 14 columns, and so do its further lines.
 pub(super) fn field(label: &str, text: &str) -> String {
     wrapped(&format!("  {label:12}{text}"), 14)
 }

@@ -1,4 +1,7 @@
-//! The named pipe from which a worker reads the commands that it has opted in to.
+//! The named pipe through which the test sends commands to a *worker*, which is a program that uses the lock library under test.
+//!
+//! A command is the name of a kind of fault on one line, such as `cancel`, which the worker then carries out itself. A worker gets
+//! only the commands that it has opted in to.
 
 use std::fs::File;
 use std::io::{self, Write};
@@ -14,7 +17,8 @@ use crate::names::name_of;
 
 pub(crate) struct Commands {
     pub(crate) path: PathBuf,
-    /// Both ends stay open, so a worker neither waits to open the pipe nor reads its end.
+    /// The pipe is open for both reading and writing, so a worker never blocks when it opens the pipe, and never reads an end of
+    /// file.
     pipe: File,
 }
 

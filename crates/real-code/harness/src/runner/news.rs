@@ -1,4 +1,7 @@
 //! The progress messages and unconfirmed failures of schedules that are still running.
+//!
+//! A *schedule* is the work and the faults of one run. Schedules run in parallel on the threads of a *pool*, and each thread has a
+//! *lane*, which is its own set of servers and workers. A failure is *unconfirmed* until a second run has shown it again.
 
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::thread::{self, ThreadId};
@@ -7,7 +10,9 @@ use crate::schedule::Schedule;
 
 #[derive(Default)]
 struct Items {
+    /// What each busy thread is doing, with the oldest activity first.
     activities: Vec<(ThreadId, String)>,
+    /// The name of each failed property or defect, with the schedule that shows it.
     failures: Vec<(String, Schedule)>,
 }
 
@@ -34,7 +39,7 @@ impl News {
             .retain(|it| it.0 != thread::current().id());
     }
 
-    /// The one that has lasted longest.
+    /// The activity that has lasted longest.
     pub(super) fn activity(&self) -> Option<String> {
         self.items().activities.first().map(|it| it.1.clone())
     }

@@ -1,4 +1,5 @@
-//! The trials that wait to run, by priority.
+//! The queue of the trials that wait to run, ordered by priority. A *trial* is one planned run of the programs under test, with its
+//! faults.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -18,7 +19,7 @@ impl Queue {
         }
     }
 
-    /// Puts it before the others of its priority.
+    /// Puts the trial before the other trials of the same priority.
     pub(crate) fn push_front(&mut self, trial: Trial) {
         self.0.entry(trial.priority).or_default().push_front(trial);
     }

@@ -10,7 +10,8 @@ use tempfile::TempDir;
 
 use crate::error::{Error, Result};
 
-/// Waits for the end of its input, which is the end of this process. A server that is stopping may still add files.
+/// A shell script that removes the directory `$0` when its input ends, which happens when this process ends. It tries three times,
+/// because a server that is stopping may still add files.
 const CLEANUP: &str = r#"trap '' HUP INT TERM; read -r line; for attempt in 1 2 3; do rm -rf -- "$0" && break; sleep 1; done"#;
 
 pub(crate) struct PrivateDirectory {
@@ -46,7 +47,8 @@ impl PrivateDirectory {
 
 impl Drop for PrivateDirectory {
     fn drop(&mut self) {
-        // These fail only if it has already ended.
+        // The `TempDir` removes the directory in this case, so the script is not needed. These calls fail only if the script has
+        // already ended.
         let _ = self.cleanup.kill();
         let _ = self.cleanup.wait();
     }

@@ -1,4 +1,4 @@
-//! Creates and starts a PostgreSQL cluster.
+//! Creates and starts a private PostgreSQL *cluster*, which is PostgreSQL's term for one data directory with its databases.
 
 use std::fs::File;
 use std::io::Read;
@@ -8,7 +8,8 @@ use std::process::Command;
 use super::{Server, Signal, command, find_program};
 use crate::error::Result;
 
-/// Stops the server immediately but, unlike SIGKILL, with its backends and shared memory.
+/// The signal that stops the server immediately. Unlike SIGKILL, it also stops the server's backend processes and frees its shared
+/// memory.
 pub const STOP: Signal = Signal::SIGQUIT;
 /// What the server logs once it listens.
 pub const READY: &str = "ready to accept connections";
@@ -35,6 +36,7 @@ impl Cluster {
             .flatten()
             .flatten();
         let mut directories: Vec<_> = versions.map(|it| it.path().join("bin")).collect();
+        // Debian has a directory for each version. Sort them in descending order, to prefer a newer version.
         directories.sort_by(|a, b| b.cmp(a));
         // PostgreSQL's other programs are beside the real `initdb`, and maybe not beside a link to it.
         let initdb = find_program("initdb", &directories, "postgresql")?.canonicalize()?;
@@ -60,7 +62,8 @@ impl Cluster {
         server.prepare(command(&self.initdb, &arguments))
     }
 
-    /// Replaces the data of a stopped server with that of a new cluster.
+    /// Replaces the data of a stopped server with the data of a new cluster. `initdb` runs only once for that, and its result is
+    /// kept in the directory `new`.
     pub(crate) fn renew(&self, server: &Server) -> Result<()> {
         if !server.directory().join("new").exists() {
             self.initialise(server, "new")?;

@@ -7,9 +7,10 @@ use std::os::unix::net::{SocketAddr, UnixDatagram};
 
 use crate::error::{Error, Result};
 
-/// Below Linux's ephemeral ports, which any connection or listener on the machine can take at any time.
+/// The ports to choose from. They are below Linux's ephemeral ports, which any connection or listener on the machine can take at any
+/// time.
 const PORTS: Range<u16> = 10_000..30_000;
-/// A program may also use the ports that follow its own.
+/// The distance between two reserved ports, because a program may also use the ports that follow its own port.
 const SPACING: usize = 10;
 
 pub(crate) struct ReservedPort {
@@ -29,6 +30,7 @@ impl ReservedPort {
         })
     }
 
+    /// Reserves this port. Returns `None` if another test has reserved it, or if some program is using it.
     fn of(number: u16) -> Option<ReservedPort> {
         let name = SocketAddr::from_abstract_name(format!("fencepost-port-{number}")).ok()?;
         let lock = UnixDatagram::bind_addr(&name).ok()?;

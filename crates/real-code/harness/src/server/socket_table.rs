@@ -1,4 +1,6 @@
-//! What the kernel knows about one end of a TCP connection on loopback, whichever process has it.
+//! Asks the kernel about one end of a TCP connection on the loopback interface, whichever process owns that end.
+//!
+//! The result says whether data is still in transit or unread, and which user owns the socket.
 
 use std::net::Ipv4Addr;
 use std::os::fd::AsRawFd;
@@ -49,6 +51,7 @@ fn ask_kernel(port: u16, other_port: u16) -> nix::Result<Option<Entry>> {
         &REQUEST_LENGTH.to_ne_bytes()[..],
         &SOCK_DIAG_BY_FAMILY.to_ne_bytes(),
         &NLM_F_REQUEST.to_ne_bytes(),
+        // The sequence number and the port id of the netlink header.
         &[0; 8],
         &[AF_INET, IPPROTO_TCP, 0, 0],
         &[0xff; 4], // In any state.

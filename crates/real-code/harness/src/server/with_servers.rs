@@ -1,4 +1,7 @@
-//! Tests codecs and services on a running node, which they must not import themselves.
+//! Tests that need a real server. They test *codecs*, which decode a server's protocol, and *services*, which control a server.
+//!
+//! The tests start a `Node`, which is a server on the virtual clock. They are in this file because codecs and services must not
+//! import `Node`.
 
 use std::sync::Arc;
 

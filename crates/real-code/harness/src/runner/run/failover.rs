@@ -1,4 +1,9 @@
-//! Promotes a replica behind the lock's port, and records what that loses.
+//! Injects a failover: promotes a replica of the lock server, and records which writes are lost as a result.
+//!
+//! The clients keep using the same port, which then leads to the promoted replica. A *node* is a server, and `PRIMARY` is the node
+//! that has replicas. If the replica lags, its *backlog* is the replication data that it has not yet received, and `unreplicated`
+//! lists the writes in that data, each as a worker and a description. *Unlogged* state is state that a server never replicates, so
+//! that every failover loses it.
 
 use super::{Driver, Run};
 use crate::error::Result;
@@ -48,12 +53,14 @@ impl<D: Driver> Run<'_, D> {
         Ok(())
     }
 
-    /// Whose state a server has, where nothing shows its writer: that of the latest holder, or else of the first worker.
+    /// The worker to which unlogged state is attributed, since nothing shows which worker has written that state. It is the latest
+    /// holder of the lock, or else the first worker.
     fn likely_owner(&self) -> usize {
         self.record.holds.last().map_or(0, |it| it.worker)
     }
 
-    /// Notes which servers a request has reached. `backlog` is the length of the replica's backlog before it.
+    /// Records whether a request went to the old primary, and whether it has made a write that the replica has not received. `index`
+    /// is the request's connection, and `backlog` is the length of the backlog before the request.
     pub(super) fn observe_replication(
         &mut self,
         index: usize,
@@ -67,6 +74,7 @@ impl<D: Driver> Run<'_, D> {
         self.record.workers[connection.worker].is_on_old_primary =
             connection.server_port != primary.port;
         if primary.has_backlog_after(backlog)? {
+            // Only the first lost write is described with its text. The later writes have only their numbers.
             let text = if self.unreplicated.is_empty() {
                 format!(" ({})", request.text())
             } else {

@@ -1,4 +1,7 @@
-//! The command line and the environment of a worker's process.
+//! The command line and the environment of a process that the test starts, such as a worker that uses the lock library.
+//!
+//! A *lane* is the set of servers and programs that one thread of the test uses. With `--fork`, a *fork server* imports a Python
+//! program once, and forks a process for each start.
 
 use std::collections::HashMap;
 use std::ffi::OsString;
@@ -13,36 +16,40 @@ use crate::server::reserved_port::ReservedPort;
 use crate::server::service::{Environment, set_variables};
 
 pub(crate) struct Program {
-    /// What messages call it.
+    /// The name of the program in messages.
     pub(crate) title: String,
-    /// Distinguishes its files and its random numbers from those of the lane's other programs.
+    /// Distinguishes the program's files and random numbers from those of the lane's other programs.
     pub(crate) id: &'static str,
     pub(crate) seed: u16,
+    /// The executable, followed by its arguments.
     pub(crate) words: Vec<OsString>,
     pub(crate) directory: Option<PathBuf>,
     pub(crate) environment: Environment,
+    /// How the program gets the virtual clock.
     pub(crate) mechanism: Mechanism,
-    /// Whether its words start the fork server.
+    /// Whether `words` is the command that starts the fork server.
     pub(crate) is_forked: bool,
     /// See [`fencepost_clock::Clock::log_files`].
     pub(crate) logs_files: bool,
-    /// The only ones that it may connect to.
+    /// The only ports that the program may connect to.
     pub(crate) ports: Vec<u16>,
-    /// A sentence that tells its author where to find them.
+    /// A sentence that tells the program's author where to find these ports.
     pub(crate) port_advice: &'static str,
-    /// Keeps the port that it may listen on.
+    /// Keeps the port on which the program may listen reserved.
     pub(crate) _own_port: Option<ReservedPort>,
 }
 
 impl Program {
-    /// Never zero, and different for each program and each of its starts in a run.
+    /// The seed of the program's random numbers after this number of restarts. It is never zero, and it is different for each
+    /// program and each of its starts in a run.
     pub(super) fn seed(&self, restarts: u32) -> u32 {
+        // The lowest 8 bits come from the program's id, and the bits above them from `--seed`.
         let seed = u32::from(self.seed) << 8 | self.id.bytes().map(u32::from).sum::<u32>();
         // The multiplier is odd, so the upper 24 bits differ for each start.
         seed ^ restarts.wrapping_mul(0x9e_3779) << 8
     }
 
-    /// `installed` has the files that it loads.
+    /// The command that starts the program. `installed` is the directory with the files that language runtimes are told to load.
     pub(super) fn command(
         &self,
         variables: &[(&str, String)],

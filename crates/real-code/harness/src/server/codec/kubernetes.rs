@@ -1,4 +1,7 @@
-//! The API of Kubernetes. Of its objects, in JSON or Protobuf, only the holder of a Lease is shown.
+//! Describes the requests and responses of the Kubernetes API, for the timelines of a report.
+//!
+//! A Lease is the object that Kubernetes uses as a lock. Of the objects in a message, which can be in JSON or Protobuf, only the
+//! holder of a Lease is shown. The structs below declare only the Protobuf fields that lead to that holder.
 
 use prost::Message as _;
 use serde_json::Value;
@@ -10,7 +13,7 @@ use super::{Effect, Message};
 pub(crate) const API: Api = Api {
     request,
     body,
-    // As `tooManyRequests` of the API server's filters writes it.
+    // The response for an injected error, as the function `tooManyRequests` of the API server's filters writes it.
     error: "429 Too Many Requests\nRetry-After: 1\nContent-Type: text/plain; charset=utf-8\n\n\
             Too many requests, please try again later.\n",
 };
@@ -41,6 +44,8 @@ struct Spec {
     holder: Vec<u8>,
 }
 
+/// The holder of the Lease in a message's body. It is empty if nobody holds the Lease, and `None` if the body does not show a
+/// holder.
 fn holder(body: &[u8]) -> Option<Vec<u8>> {
     if let Some(protobuf) = body.strip_prefix(b"k8s\0") {
         let envelope = Envelope::decode(protobuf).ok()?;
@@ -66,7 +71,8 @@ fn body(bytes: &[u8]) -> String {
 
 fn request(request: &Request<'_>) -> Message {
     let mut message = request.message(&body(&request.body));
-    // A new holder has a new pattern in the reply, so only renewals look like repetitions.
+    // A `PUT` that names a holder counts as a read, like other requests that only keep a lease alive. If the holder is new, the
+    // response has a new pattern (its description without varying values), so only renewals look like repetitions.
     if request.method == "PUT" && holder(&request.body).is_some_and(|it| !it.is_empty()) {
         message.effect = Effect::Read;
     }

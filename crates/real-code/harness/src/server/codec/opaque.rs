@@ -1,4 +1,7 @@
 //! Takes over a connection whose requests another codec cannot decode, so that the server still gets them.
+//!
+//! A *codec* splits the traffic of a connection into messages, and describes them for the timelines of a report. This codec treats
+//! all bytes that have arrived as one message, and describes it only by its length.
 
 use super::{Codec, Message, Reply};
 

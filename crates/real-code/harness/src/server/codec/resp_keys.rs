@@ -16,17 +16,19 @@ fn counted(arguments: &Arguments, position: usize) -> Option<&Arguments> {
     arguments[position + 1..].get(..count)
 }
 
-/// The keys of a command that takes an item from any of several. A fair worker keeps changing their order.
+/// The keys of a command that takes an item from any of several keys, such as `BLPOP a b 1`. The list is empty for other commands. A
+/// client that serves its queues fairly keeps changing the order of these keys.
 pub(super) fn queues(name: &str, arguments: &Arguments) -> Vec<String> {
     texts(match name {
         "BLPOP" | "BRPOP" | "BZPOPMIN" | "BZPOPMAX" => arguments.split_last().map(|it| it.1),
         "LMPOP" | "ZMPOP" => counted(arguments, 0),
         "BLMPOP" | "BZMPOP" => counted(arguments, 1),
         "XREAD" | "XREADGROUP" => {
+            // `XREADGROUP` starts with the three arguments `GROUP name consumer`, and either name could be `streams`.
             let group = if name == "XREAD" { 0 } else { 3 };
             let options = arguments.get(group..).unwrap_or_default();
             let mut parts = options.splitn(2, |it| it.eq_ignore_ascii_case(b"STREAMS"));
-            // Each stream has an id.
+            // `STREAMS` is followed by the keys and then by one id for each key, so the keys are the first half.
             parts.nth(1).map(|it| &it[..it.len() / 2])
         }
         _ => None,

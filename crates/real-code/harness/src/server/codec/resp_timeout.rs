@@ -1,4 +1,5 @@
-//! The timeouts of Redis's blocking commands.
+//! Reads the timeout of a blocking Redis command, such as `BLPOP`, from its arguments. A timeout of zero means that the command
+//! waits forever.
 
 use std::time::Duration;
 
@@ -26,10 +27,12 @@ pub(super) fn timeout(name: &str, arguments: &[Vec<u8>]) -> Option<Timeout> {
         .map(Timeout::After)
 }
 
-/// A group, a consumer or a stream may be named `block` too.
+/// The value of the option `BLOCK` of `XREAD` or `XREADGROUP`. The options are read in order, because a group, a consumer or a
+/// stream may be named `block` too.
 fn block_option(mut arguments: &[Vec<u8>]) -> Option<&Vec<u8>> {
     let mut timeout = None;
     loop {
+        // The number of arguments after this word that must be skipped.
         let values = match &arguments.first()?.to_ascii_uppercase()[..] {
             b"STREAMS" => return timeout,
             b"BLOCK" => {

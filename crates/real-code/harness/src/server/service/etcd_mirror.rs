@@ -1,4 +1,7 @@
-//! A copy of etcd's keys. A watch keeps it current, so that looking at it does not wake the server.
+//! Keeps a copy of etcd's keys, from which the test sees who has the lock.
+//!
+//! A watch keeps the copy current, so reading the copy does not send a request that would wake the server. In etcd, a *lease* is an
+//! object with an id and a time to live, and the keys that are attached to a lease are deleted when it ends.
 
 use std::collections::BTreeMap;
 use std::io;

@@ -1,4 +1,9 @@
-//! A server that a file describes. The harness has no connection to it, and so sees no keys.
+//! Controls a lock server that a *server file* describes with shell commands, because `fencepost test` has no built-in support for
+//! it.
+//!
+//! The test does not have a connection of its own to such a server, and so cannot see its keys. A `Profile` has the fixed facts
+//! about a kind of server, a `Service` controls one running server, and a *codec* decodes its protocol. A *node* is a server that
+//! runs on the test's virtual clock.
 
 use std::process::Command;
 
@@ -35,6 +40,8 @@ pub(crate) fn client_settings(file: &ServerFile, port: u16) -> Environment {
     let mut settings =
         Environment::from(["NO_PROXY", "no_proxy"].map(|it| (it.into(), Some(LOOPBACK.into()))));
     for (name, value) in &file.worker_env {
+        // A name that ends with `*` and has no value removes all variables with that prefix. The removals go first, so that they do
+        // not undo the other settings.
         if let (Some(prefix), None) = (name.strip_suffix('*'), value) {
             settings.splice(..0, super::replace_variables(prefix, &[]));
         } else {
@@ -45,7 +52,7 @@ pub(crate) fn client_settings(file: &ServerFile, port: u16) -> Environment {
     settings
 }
 
-/// The file's commands need virtual time, so the node runs them.
+/// A service that does almost nothing. The file's commands must run in virtual time, so the node runs them instead.
 struct Unobserved;
 
 impl Service for Unobserved {

@@ -1,4 +1,5 @@
-//! Chooses the service for a kind of server.
+//! Chooses the `Profile` for a kind of server. A profile has the fixed facts about that kind, such as how to start the server and
+//! decode its protocol.
 
 use super::{Profile, etcd, file, kubernetes, postgres, recorder, redis, s3, zookeeper};
 use crate::server_kind::ServerKind;

@@ -1,4 +1,7 @@
 //! Reads all data of Redis, so that two runs can be compared.
+//!
+//! A run can be cut short if it reaches the same state as an earlier run. *Hidden state* is anything that this comparison does not
+//! see, such as the server's configuration or its random numbers, so the requests that use it must be recognised.
 
 use std::sync::LazyLock;
 
@@ -7,8 +10,9 @@ use regex::bytes::Regex;
 use crate::error::Result;
 use crate::server::codec::resp::Client;
 
-/// Lists the database, name, time to live and value of each key, and then the number of cached scripts. `DUMP` includes the
-/// expiries of fields, and the consumer groups of streams. A large database would take longer to read than to test.
+/// A Lua script that lists the database, name, time to live and value of each key, and then the number of cached scripts. Names and
+/// values are hashed. `DUMP` includes the expiries of fields, and the consumer groups of streams. The script rejects a large
+/// database, which would take longer to read than to test.
 const KEYS: &str = "
     local rows = {}
     for database, count in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):keys=(%d+)') do

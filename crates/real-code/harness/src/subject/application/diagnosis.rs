@@ -1,4 +1,9 @@
-//! Words the faults of a run after which a check has failed. Nothing here decides a verdict.
+//! Describes in words the faults of a run after which a check of an application has failed. Nothing here decides a verdict.
+//!
+//! A *copy* is one process of the application, and a *rival* is another copy. A *check* is the user's query or command that examines
+//! the data after a run. An *exchange* is a request with its response, and its *pattern* is its text without the values that vary.
+//! The `Baseline` is what runs without faults have shown. `record.applied` lists the faults and the changes of order that have
+//! happened in the run.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +12,7 @@ use crate::names::worker_name;
 use crate::runner::beginning::Beginning;
 use crate::runner::record::{Exchange, Moment, Record};
 
-/// The exchanges since `from`, without those that an idle copy has too.
+/// The exchanges since `from`, without the exchanges that a copy also makes when it has no more work.
 fn busy<'a>(record: &'a Record, baseline: &Baseline, from: Moment) -> Vec<&'a Exchange> {
     let later = record.exchanges.iter().filter(|it| it.point.at >= from);
     later
@@ -15,7 +20,8 @@ fn busy<'a>(record: &'a Record, baseline: &Baseline, from: Moment) -> Vec<&'a Ex
         .collect()
 }
 
-/// The number of steps up to the last instant with a fault, a write that is work, or a new kind of request.
+/// The number of steps before the run becomes uneventful. They reach to the last time at which there is a fault, a write that is a
+/// part of the work, or a request with a new pattern.
 pub(super) fn busy_steps(record: &Record, baseline: &Baseline) -> usize {
     let from = record.applied.last().map(|it| it.from).unwrap_or_default();
     let (mut exchanges, mut seen) = (busy(record, baseline, from), BTreeSet::new());
@@ -24,7 +30,8 @@ pub(super) fn busy_steps(record: &Record, baseline: &Baseline) -> usize {
     record.steps.partition_point(|it| it.time <= last)
 }
 
-/// What a rival does while the commit of the last deviation waits, if it then sends the same statement.
+/// Describes an overlap of two statements, if the last fault or change of order has delayed a copy's commit, and a rival has run the
+/// same statement during that delay.
 pub(super) fn overlap(record: &Record) -> Option<String> {
     let last = record
         .applied
@@ -46,7 +53,7 @@ pub(super) fn overlap(record: &Record) -> Option<String> {
     ))
 }
 
-/// The faults and changes of order, in sentences.
+/// Describes the faults and the changes of order of a run, in sentences.
 pub(super) fn faults(record: &Record) -> String {
     if record.faults().next().is_none() {
         return overlap(record).unwrap_or_else(|| "This happens without any fault.".to_owned());

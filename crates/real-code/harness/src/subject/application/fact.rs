@@ -1,14 +1,15 @@
-//! One statement of a report about a failing run.
+//! One statement that a report makes about a failing run of an application. It can appear both in the run's timeline and in the
+//! explanation.
 
 use super::writes::Targets;
 
 pub(super) struct Fact {
-    /// The number of steps up to the one that shows it, with that one.
+    /// The number of steps up to and including the step that shows the fact.
     pub(super) position: usize,
-    /// The data whose requests an excerpt should show.
+    /// The keys or tables whose requests an excerpt of the timeline should show.
     pub(super) targets: Targets,
-    /// For the timeline.
+    /// The text that is added to the timeline.
     pub(super) remark: String,
-    /// Empty if the report says it already.
+    /// The sentence for the explanation. It is empty if the report already says the same.
     pub(super) sentence: String,
 }

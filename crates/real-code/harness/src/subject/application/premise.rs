@@ -1,10 +1,14 @@
-//! Classifies a write that differs from the passing runs, such as a lost update. That decides the `Fix`, if there is one.
+//! Classifies a write by which a failing run of an application differs from the passing runs.
+//!
+//! The class is called the *premise*, and it decides which `Fix` the report suggests, if any. A *copy* (also called a worker) is one
+//! process of the application, and a *rival* is another copy. A `FaultPoint` identifies one request of a copy.
 
 use super::diagnosis::overlap;
 use super::difference::{Difference, Finding};
 use crate::findings::Premise;
 use crate::runner::record::{FaultPoint, Record};
 
+/// The premise for the write of `finding`, or `None` if no known fix follows from that write.
 pub(super) fn of_write(
     record: &Record,
     finding: &Finding<'_>,
@@ -16,6 +20,7 @@ pub(super) fn of_write(
         Difference::LostUpdate(_) => Some(Premise::LostUpdate),
         _ if overlap(record).is_some() => Some(Premise::Overlap),
         Difference::Changed | Difference::Extra(None) => None,
+        // The write repeats the earlier write `first`.
         Difference::Extra(Some(first)) => {
             let is_of_rival = first.worker != write.worker;
             if is_of_rival && is_held_up(record, write) {
@@ -29,7 +34,7 @@ pub(super) fn of_write(
     }
 }
 
-/// Whether a fault has struck this write, or its process before it.
+/// Whether a fault has hit this write or an earlier request of the same process, so that a rival could overtake the write.
 fn is_held_up(record: &Record, write: FaultPoint) -> bool {
     let mut own = record
         .faults()
@@ -39,6 +44,8 @@ fn is_held_up(record: &Record, write: FaultPoint) -> bool {
             .exits
             .iter()
             .any(|it| it.copy == write.worker && (applied.from..write.at).contains(&it.at));
+        // A rival can overtake if the fault lasts for some time, or can free the lock. A fault at an earlier request does not count
+        // if the copy has exited since then, because the write then comes from a new process.
         let is_overtaken = applied.until > applied.from.time || applied.fault.kind.can_free_lock();
         is_overtaken && (applied.fault.request == write.request || !has_exited)
     })

@@ -1,4 +1,10 @@
-//! Checks that a server file hides no acquisition, and lets no schedule affect the next.
+//! Checks two settings of a *server file*, which describes a lock server for which the test has no built-in support.
+//!
+//! The file's ignored requests, at which no faults are injected, must not include the request that acquires the lock. And its
+//! `reset` command must free the lock, so that one run cannot affect the next run.
+//!
+//! A *worker* is a program that uses the lock library, and prints `hold` when it has the lock. A *lone* run has only one worker, and
+//! a *rival* is another worker. A *loose match* is a request that an ignored pattern matches, but perhaps only in its data.
 
 use super::Workers;
 use super::setup::Setup;
@@ -11,8 +17,9 @@ use crate::server::node::PRIMARY;
 use crate::time::Millis;
 use crate::workload::Work;
 
-/// The entries to apply. One that matches the acquisition, as `PING` does for a lock named `SHIPPING`, may match renewals and
-/// releases too, and is left out. An acquisition is the last request before `hold`, or one that keeps a rival out.
+/// The ignored patterns of the file, without the patterns that match an acquisition, as `PING` does for a lock named `SHIPPING`.
+/// Such a pattern may match renewals and releases too. An acquisition is the last request before `hold`, or any request that keeps a
+/// rival out.
 pub(super) fn without_acquisition(workers: &Workers, lane: &mut Lane) -> Result<IgnoredRequests> {
     let (mut ignored, mut probe) = (workers.ignored.clone(), workers.clone());
     probe.ignored.excludes_loose_matches = true;
@@ -20,11 +27,14 @@ pub(super) fn without_acquisition(workers: &Workers, lane: &mut Lane) -> Result<
     ignored.stop_ignoring(&lone.acquisition);
     let (lease, permits) = (workers.options.lease, workers.options.permits());
     for (request, bytes) in &lone.loose_acquisitions {
+        // The time at which the rivals have taken all permits if worker A has this fault at the request, or else the end of the run.
         let mut rival_holds = |kind| -> Result<Millis> {
             let record = probe.run_with_fault(lane, 0, *request, kind)?;
             let hold = record.holds.get(permits - 1);
             Ok(hold.map_or(record.now, |it| it.from.time))
         };
+        // With `PauseReply`, the server executes the request before the worker pauses, and with `Pause` it does not. If the rivals
+        // wait clearly longer in the first case, the request has taken the lock.
         if rival_holds(Kind::PauseReply)? > rival_holds(Kind::Pause)? + lease / 2 {
             ignored.stop_ignoring(bytes);
         }
@@ -32,7 +42,9 @@ pub(super) fn without_acquisition(workers: &Workers, lane: &mut Lane) -> Result<
     Ok(ignored)
 }
 
-/// Repeats the lone run `first` twice. It ends while the worker holds, and the next run starts within the lease.
+/// Checks that `reset` frees the lock, by repeating the lone run `first` twice. The first repetition ends while the worker holds the
+/// lock, and the second starts within that lease. The worker must then get the lock at most a quarter of a lease later than in
+/// `first`.
 pub(super) fn check_reset(workers: &Workers, lane: &mut Lane, first: &Record) -> Result<()> {
     let options = &workers.options;
     if options.server.file().is_none_or(|it| it.reset.is_none()) {

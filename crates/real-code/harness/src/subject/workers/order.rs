@@ -1,17 +1,24 @@
-//! The order of the schedules, which makes a search useful even if it is stopped early.
+//! Gives each planned fault a priority, so that a search tries the most revealing faults first and is useful even if it is stopped
+//! early.
+//!
+//! A `FaultPoint` is a request at which a fault can be injected. A worker's requests are numbered from 1, and a request
+//! `is_of_holder` if its worker believes that it holds the lock. `STORE` is the server with the protected data. The variants of
+//! `Priority` are declared in the order in which they run.
 
 use crate::fault_kind::Kind;
 use crate::runner::record::FaultPoint;
 use crate::runner::trial::{Extension, Priority};
 use crate::server::node::STORE;
 
-/// Adds its priority to each fault that can extend one run.
+/// Adds a priority to each fault that can be added to one run. Each kind of fault gets a high priority at its best request.
+/// `setup_requests` is the number of requests that a worker sends before it tries to acquire the lock.
 pub(super) fn prioritised(
     faults: &[(FaultPoint, Kind)],
     setup_requests: usize,
 ) -> impl Iterator<Item = Extension> {
     let is_setup = move |it: &FaultPoint| (1..=setup_requests).contains(&(it.request as usize));
-    // The best place is a holder's first renewal, then its write, then the acquisition.
+    // A lower rank is a better place for a fault. The best place is a holder's first renewal, then its write, and then the
+    // acquisition. The number of a request to the store is negated, so that the write ranks before the read that precedes it.
     let rank = move |it: &FaultPoint| {
         let (is_store, request) = (it.node == STORE, i64::from(it.request));
         (
@@ -22,7 +29,8 @@ pub(super) fn prioritised(
             if is_store { -request } else { request },
         )
     };
-    // A late answer to the acquisition is the most common defect, and no fault of a holder shows it.
+    // A late response to the acquisition reveals the most common bug, which no fault of a holder shows. So that fault gets a high
+    // priority too. The acquisition is taken to be the request just before the holder's first request.
     let first_of_holder = faults.iter().find(|it| it.0.is_of_holder);
     let late_grant = first_of_holder.map(|it| (it.0.worker, it.0.request - 1, Kind::DelayReply));
     faults.iter().map(move |&(point, kind)| {
@@ -31,6 +39,7 @@ pub(super) fn prioritised(
         let priority = if late_grant == Some((point.worker, point.request, kind))
             || same_kind.all(|it| rank(&point) <= rank(&it.0))
         {
+            // The argument does not matter here. This only asks whether the fault is a wrong clock.
             match kind.clock_shift(0) {
                 Some(_) => Priority::FirstWrongClock,
                 None if stops_holder => Priority::FirstStop,

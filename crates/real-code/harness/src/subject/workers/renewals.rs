@@ -1,4 +1,8 @@
 //! Learns from a holder that runs alone which of its requests renew or check the lock.
+//!
+//! This uses the records of two runs of one worker: a run with `short` work, which ends with a release, and a run with `endless`
+//! work. A *hold* is the period in which the worker believes that it has the lock. The *targets* of a request are the keys or tables
+//! that it names, and its *pattern* is its text without the values that vary.
 
 use std::collections::BTreeSet;
 
@@ -24,6 +28,7 @@ fn targets(record: &Record, is_wanted: impl Fn(Moment, &Access) -> bool) -> BTre
 /// and otherwise all targets that it uses outside its work.
 fn lock_targets<'a>(short: &'a Record, endless: &'a Record) -> BTreeSet<&'a String> {
     let hold = &short.holds[0];
+    // The release consists of the requests that follow the end of the hold at the same virtual time.
     let released = targets(short, |at, _| {
         hold.until
             .is_some_and(|end| end < at && end.time == at.time)
@@ -40,7 +45,8 @@ fn lock_targets<'a>(short: &'a Record, endless: &'a Record) -> BTreeSet<&'a Stri
     }
 }
 
-/// The requests during short and endless work, without those that name only other keys or tables.
+/// The distinct requests that the holder sends during short and endless work, without the requests that name only keys or tables
+/// other than the lock's.
 pub(super) fn renewals(short: &Record, endless: &Record, lease: Millis) -> Vec<Renewal> {
     let targets = lock_targets(short, endless);
     let concerns_lock = |access: &Access| {
@@ -72,7 +78,7 @@ pub(super) fn renewals(short: &Record, endless: &Record, lease: Millis) -> Vec<R
             }
         }
     }
-    // A renewal may fall back to the read and the write of an acquisition.
+    // A renewal may fall back to the read and the write of an acquisition, so the last two requests before the hold are added too.
     if !found.is_empty() {
         for (at, accesses) in short.accesses.range(..short.holds[0].from).rev().take(2) {
             if accesses.iter().any(concerns_lock) {

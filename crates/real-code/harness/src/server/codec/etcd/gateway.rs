@@ -1,4 +1,8 @@
-//! etcd's JSON gateway, which has keys and values in Base64.
+//! Describes the requests and responses of etcd's JSON gateway, in which keys and values are encoded in Base64.
+//!
+//! The descriptions appear in the timelines of a report. A message's *pattern* is its description without the values that differ
+//! between repetitions. `API.error` is the response that the test sends when it injects an error, which it does only for a message
+//! that `can_be_rejected`.
 
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::Value;
@@ -32,6 +36,8 @@ fn body(bytes: &[u8]) -> String {
     )
 }
 
+/// The words that describe the JSON field `name`: the decoded keys, values and names within it, and the few fields that show a
+/// result. All other fields are left out.
 fn words(name: &str, value: &Value) -> Vec<String> {
     match (name, value) {
         (_, Value::Object(fields)) => fields.iter().flat_map(|it| words(it.0, it.1)).collect(),

@@ -1,4 +1,8 @@
 //! The few server commands that the judge knows by name. A key, a value or a comment with the same name does not count as a command.
+//!
+//! The *judge* finds the violations in the record of a run. A `Step` is one entry of that record, such as a request with its
+//! response (`answer`). Its *pattern* is its text without the values that vary, such as tokens and times. A `Notice` is a
+//! notification that the server sends without a request.
 
 use crate::findings::{Action, Step};
 
@@ -18,7 +22,7 @@ fn commands(step: &Step) -> impl Iterator<Item = &str> {
     commands.filter_map(|text| text.split([' ', '"']).find(|word| !word.is_empty()))
 }
 
-/// The pattern of a request, without its server and its answer.
+/// The pattern of a request, without its server and its response.
 pub(crate) fn bare_request(step: &Step) -> &str {
     step.pattern.as_ref().map_or("", |pattern| &pattern.request)
 }
@@ -30,14 +34,15 @@ pub(super) fn carries(step: &Step, request: &str) -> bool {
         && commands(step).any(|command| command != "prepare")
 }
 
-/// ZooKeeper's client renews its session in this way after a broken connection.
+/// Whether the step is a `reconnect`, with which ZooKeeper's client renews its session after a broken connection.
 pub(super) fn resumes_session(step: &Step) -> bool {
     commands(step).any(|command| command == "reconnect")
 }
 
 /// Whether the step is a request that may take, renew or release a lock.
 pub(crate) fn is_lock_request(step: &Step) -> bool {
-    // Unlike the text, the pattern has no data of an unknown protocol. It also shows the statement `-- ping` as one word.
+    // This examines the pattern rather than the text, because the pattern does not contain the data of an unknown protocol. The
+    // pattern also shows the SQL statement `-- ping` as one word.
     let is_housekeeping = match Vec::from_iter(bare_request(step).split_whitespace())[..] {
         [] => false,
         [only] => is_among(&HOUSEKEEPING, only),
@@ -48,7 +53,8 @@ pub(crate) fn is_lock_request(step: &Step) -> bool {
     step.action != Action::Notice && !is_housekeeping
 }
 
-/// PostgreSQL's answer names the statement, whatever comment precedes it.
+/// Whether the step subscribes to notifications. For PostgreSQL, the response is examined too, because it names the statement even
+/// if a comment precedes the statement in the request.
 pub(super) fn is_subscription(step: &Step) -> bool {
     step.answer.split("; ").any(|it| it == "LISTEN")
         || commands(step).any(|it| is_among(&SUBSCRIPTIONS, it))

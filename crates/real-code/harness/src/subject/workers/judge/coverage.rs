@@ -1,4 +1,9 @@
-//! Which properties a run is no evidence for, because their rules do not apply to it.
+//! Says for which properties a run does not prove anything, because the checks of these properties do not apply to the run.
+//!
+//! For example, the time that a lock needs to pass from one worker to the next can be judged only in a run without faults. The
+//! *judge* finds the violations in the record of a run. The `traits` are what the runs without faults have shown about the lock, a
+//! *hold* is a period in which a worker believes that it has the lock, and `record.applied` lists the run's faults and changes of
+//! order.
 
 use fencepost_audit::Property as Audited;
 
@@ -7,7 +12,7 @@ use crate::findings::Observations;
 use crate::property::Property;
 
 impl Judge<'_> {
-    /// `None` if the run could have shown a violation.
+    /// The reason why this run could not have shown a violation of `property`, or `None` if it could have.
     pub(crate) fn why_not_judged(
         &self,
         property: Property,

@@ -1,4 +1,9 @@
-//! Explains why a lock, such as a semaphore or a counter, is stuck if no named defect does.
+//! Looks for *clues* to why a lock is stuck, if no known kind of bug explains that. Such a lock is often a semaphore or a counter.
+//!
+//! A clue is an observation that the report shows as a likely cause. A *waiter* is a worker that waits for the lock, and a *hold* is
+//! a period in which a worker believes that it has the lock. A *contact* is a moment at which a lock server executes a worker's
+//! request. A contact is *usual* if a worker that runs alone sends the same request and gets the same response. A *permit* is one of
+//! the places in a semaphore, and an *extension* is a request that makes a key expire later.
 
 use super::{Judge, evidence};
 use crate::clue::Clue;
@@ -12,8 +17,10 @@ impl Judge<'_> {
         let Some(rejection) = contacts.rfind(|contact| self.is_rejected_attempt(*contact)) else {
             return Vec::new();
         };
+        // A moment is recent if it is less than half a horizon before the end of the run. The horizon is how long a run goes on
+        // after its last fault.
         let is_recent = |at: Moment| self.long_since(at).is_none();
-        // The other clues guess at what the server stores, which is not needed if a key shows the lock.
+        // The other clues guess at what the server stores. That is not needed if the test knows the key that shows who has the lock.
         if self.sees_grants() {
             return Vec::from_iter(self.failed_return().filter(|_| is_recent(rejection)));
         }
@@ -33,7 +40,9 @@ impl Judge<'_> {
         clues.chain(self.failed_return()).collect()
     }
 
-    /// In a run without faults, a hold that has no release, or else the last release, which has not let the waiter in.
+    /// The clue for a run without faults: a hold after which the worker did not try to release the lock. If every hold has a
+    /// release, the clue is the last release, since it has not let the waiter in. Holds that end because the worker dies do not
+    /// count.
     fn failed_return(&self) -> Option<Evidence> {
         if self.record.faults().next().is_some() {
             return None;
@@ -46,7 +55,8 @@ impl Judge<'_> {
         Some(evidence(Reason::Clue(clue), hold.worker, self.end(hold)))
     }
 
-    /// Whether a lone worker sends this request too, but gets another answer. An error is not a rejection.
+    /// Whether the server has rejected an attempt to acquire the lock: a worker that runs alone sends this request too, but gets
+    /// another response. An error is not a rejection.
     fn is_rejected_attempt(&self, contact: Moment) -> bool {
         let mut usual = self.traits.usual_exchanges.iter();
         self.may_be_attempt(contact)
@@ -55,11 +65,13 @@ impl Judge<'_> {
             && usual.any(|exchange| exchange.has_request_of(self.pattern(contact)))
     }
 
-    /// The last attempt of a worker up to its fault, if the server has granted that attempt and has got no release.
+    /// The clue that a permit was never given back. It points to the last attempt that the worker with the last fault has made up to
+    /// that fault, if the server granted that attempt and did not get a release. `rejection` is the waiter's rejected request, which
+    /// shows what an attempt looks like.
     fn unreturned_permit(&self, rejection: Moment) -> Option<Evidence> {
         let fault = self.record.faults().next_back()?;
         let worker = fault.fault.worker;
-        // A fault of a reply is recorded just before its request.
+        // A fault of a response is recorded just before its request, so the request that the fault hits is one step later.
         let struck = Moment {
             step: fault.from.step + 1,
             ..fault.from

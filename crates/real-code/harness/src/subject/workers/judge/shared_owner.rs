@@ -1,4 +1,9 @@
-//! Names an owner value that two workers send. The server takes one for the other, although their requests are right.
+//! Detects that two workers use the same *owner value*, which is the id that a client stores in a lock to show that the lock is its
+//! own.
+//!
+//! The server then mistakes one worker for the other, although their requests are correct. A *defect* is a known kind of bug, and a
+//! *rival* is another worker. A *hold* is a period in which a worker believes that it has the lock, and a *grant* is a period in
+//! which the lock's key shows that worker as the owner. A *contact* is a moment at which a lock server executes a worker's request.
 
 use super::{Judge, Violation, defect};
 use crate::defect::{Defect, Evidence, Reason};
@@ -6,7 +11,7 @@ use crate::runner::record::{Hold, Moment};
 use crate::subject::workers::owner_value::{admits_own_value, has_word};
 
 impl Judge<'_> {
-    /// Replaces the defects that a worker only seems to have.
+    /// Replaces the defects that a worker only seems to have, because it shares its owner value with a rival, with `SharedOwner`.
     pub(super) fn blame_shared_owner(&self, violations: &mut [Violation]) {
         use Defect::{AssumedGrant, EarlyTakeover, UncheckedRelease, UncheckedRenewal};
         for violation in violations {
@@ -28,7 +33,8 @@ impl Judge<'_> {
         }
     }
 
-    /// The rival with the last grant, if the worker's last requests have its owner value, and no answer has told it that.
+    /// The rival with the last grant before `at`, if the worker's last requests contain that rival's owner value. The worker must
+    /// not have learnt the value from a response.
     pub(super) fn rival_with_same_owner(&self, worker: usize, at: Moment) -> Option<usize> {
         let mut grants = self
             .record
@@ -42,12 +48,15 @@ impl Judge<'_> {
         let first = contacts()
             .find(|contact| sends(contact) || self.step(*contact).answer.contains(value))?;
         let last = contacts().next_back()?;
-        // A reply can tell a worker the value that it has anyway, as a Lease does its holder.
+        // The value is the worker's own if the worker sent it before any response contained it. A response can also tell a worker a
+        // value that the worker has anyway, as a Kubernetes Lease does with its holder. So the value also counts if the workers send
+        // it when they run alone.
         let is_own = sends(&first) || self.traits.constant_owner.as_deref() == Some(value);
         (is_own && contacts().rfind(sends)?.time == last.time).then_some(grant.worker)
     }
 
-    /// Without a key: the statement by which a rival holds has admitted this hold too, because it admits the value that it writes.
+    /// Finds a shared owner in an SQL lock whose key the test cannot see. That is the case if this hold overlaps a rival's hold,
+    /// both began with the same statement, and that statement accepts a row which already has the value that it writes.
     pub(super) fn shared_row(&self, hold: &Hold) -> Option<Evidence> {
         let acquisition = |hold: &Hold| {
             let mut steps = self
