@@ -1,4 +1,5 @@
-//! The reasons for which a replay stops early.
+//! The reasons for which a *replay*, which executes a path of a model on real servers, stops early. Each reason has its own exit
+//! code.
 
 use fencepost_document::SpecError;
 

@@ -1,4 +1,7 @@
 //! A model execution as a list of things to do and to expect. [`crate::translate`] builds it.
+//!
+//! A replay runs this *script* on real servers, and compares their responses and their state with those of the model. A *tick* is
+//! the model's unit of time. A server's `Mapping` says which of the model's operations and faults can be replayed on it.
 
 use std::collections::BTreeMap;
 
@@ -18,6 +21,7 @@ pub(crate) struct Script {
 pub(crate) struct Step {
     pub(crate) tick: u32,
     pub(crate) actions: Vec<Action>,
+    /// The timers that the step starts, with their lengths in ticks. A timer that the step stops has zero ticks.
     pub(crate) timers: Timers,
     /// The state of each running server after the step.
     pub(crate) expected: BTreeMap<ServerIndex, Snapshot>,
@@ -30,9 +34,10 @@ pub(crate) enum Action {
     Note(String),
     /// A blocking operation starts to wait.
     Begin(ServerIndex, Request),
-    /// An operation takes effect. It has no answer if the path ends, or the caller stops, before it returns.
+    /// An operation takes effect, with the response that the model expects. There is no response if the execution ends, or the
+    /// caller stops, before the operation returns.
     Call(ServerIndex, Request, Option<Answer>),
-    /// The lease of this client ends.
+    /// The lease of the client with this name ends.
     Expire(ServerIndex, String),
     /// `crash`, `restart`, or a fault that the model declares.
     Fault(ServerIndex, String),

@@ -1,4 +1,7 @@
 //! The model's parameters and the length of a tick, from which a driver configures itself.
+//!
+//! A replay executes a path of a model on real servers, and a *driver* turns the model's operations into requests to one kind of
+//! server. A *tick* is the model's unit of time, and `tick` is its length in real time.
 
 use std::collections::BTreeMap;
 use std::str::FromStr;
@@ -23,6 +26,7 @@ impl Config {
         }
     }
 
+    /// Whether the model uses real durations such as `30s` instead of ticks. Such a model cannot be replayed.
     pub(crate) fn is_timed(&self) -> bool {
         self.settings.contains_key("time.step")
     }
@@ -50,6 +54,7 @@ impl Config {
         })
     }
 
+    /// A parameter that is a number of ticks, converted to real time.
     pub(super) fn duration(&self, name: &str) -> Result<Duration> {
         Ok(self.tick * self.get(name)?)
     }

@@ -1,4 +1,4 @@
-//! Runs asynchronous clients from synchronous drivers.
+//! Lets the drivers, which send the requests of a replay synchronously, use client libraries that need a Tokio runtime.
 
 use std::sync::LazyLock;
 
@@ -7,7 +7,7 @@ use tokio::runtime::{Builder, Handle};
 use super::REQUEST_TIMEOUT;
 use crate::error::{Error, Result};
 
-/// A thread of its own keeps connections served between requests.
+/// The runtime runs on a thread of its own, so that it also serves the connections between two requests.
 static RUNTIME: LazyLock<std::io::Result<Handle>> = LazyLock::new(|| {
     let runtime = Builder::new_current_thread().enable_all().build()?;
     let handle = runtime.handle().clone();
@@ -15,6 +15,7 @@ static RUNTIME: LazyLock<std::io::Result<Handle>> = LazyLock::new(|| {
     Ok(handle)
 });
 
+/// Waits for the result of a request, and fails if that takes longer than `REQUEST_TIMEOUT`.
 pub(super) fn block_on<T>(request: impl Future<Output = Result<T>>) -> Result<T> {
     let runtime = RUNTIME.as_ref().map_err(Error::setup)?;
     runtime.block_on(async {
