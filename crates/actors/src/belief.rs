@@ -1,4 +1,10 @@
-//! When a violation of `belief-overlap` is tolerated. The rules are those of models.
+//! Decides when a violation of `belief-overlap` is *tolerated*, which means that it is reported but does not fail the check. The
+//! rules are the same as for model files.
+//!
+//! `belief-overlap` is violated when two clients believe that they hold the lock at the same time. That matters if it damages the
+//! data, which the *data properties* `stale-overwrite` and `lost-update` detect. The code calls these two properties `HARMS`. An
+//! *event* says what a step of an actor means for the lock, such as a write. A property is *vacuous* if the situation that it is
+//! about never arises.
 
 use crate::plan::{Plan, Property};
 use crate::report::Verdict;
@@ -9,7 +15,7 @@ impl Plan {
         self.checked().any(|checked| checked.is(property))
     }
 
-    /// Whether a property of the user's has the name of the built-in one, and so replaces it.
+    /// Whether the user has defined a property named `belief-overlap`, which replaces the built-in property.
     pub(crate) fn has_own_belief_overlap(&self) -> bool {
         let mut own = self
             .properties
@@ -26,15 +32,15 @@ impl Plan {
             && BuiltIn::HARMS.into_iter().any(|harm| self.checks(harm))
     }
 
-    /// Whether any step so far has the events of a checked property of the data.
+    /// Whether any step so far has produced the events that one of the checked data properties needs.
     pub(crate) fn has_data(&self) -> bool {
         let is_harm = |property: &Property| BuiltIn::HARMS.iter().any(|harm| property.is(*harm));
         self.checked()
             .any(|property| is_harm(property) && !self.is_unasked(property))
     }
 
-    /// Whether another property would show the harm of an overlap. A proof of `stale-overwrite` alone
-    /// shows nothing if no write is ever refused, because both holders' writes may just arrive in order.
+    /// Whether a data property would reveal the damage that two simultaneous holders cause. A proof of `stale-overwrite` alone
+    /// shows nothing if no write is ever rejected, because both holders' writes may just arrive in order.
     pub(crate) fn shows_harm(&self, verdict: impl Fn(BuiltIn) -> Option<Verdict>) -> bool {
         BuiltIn::HARMS.into_iter().any(|harm| match verdict(harm) {
             None | Some(Verdict::Vacuous) => false,

@@ -28,6 +28,7 @@ impl Limit<u32> {
         }
     }
 
+    /// Subtracts one from the limit, unless it is already zero or is unlimited.
     pub(crate) fn count_down(&mut self) {
         if let Limit::AtMost(left @ 1..) = self {
             *left -= 1;

@@ -1,4 +1,7 @@
-//! A system as a `stateright::Model`.
+//! Implements `stateright::Model` for a system of actors, so that stateright's own checkers can search it.
+//!
+//! The *machine* computes the steps of the system, and a *world* is one of its states. A *tick* is the unit of time. A *boundary*
+//! is a condition with which the user limits the states that are searched. *Evidence* is what a state shows about a property.
 
 use stateright::{Model, Path, Property};
 
@@ -15,11 +18,12 @@ use crate::system::System;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Action(pub(crate) Step);
 
-/// For stateright's other checkers. The model has one property, `safe`: nothing is violated, panics or cannot be judged.
-/// That leaves out `belief-overlap`, unless `stale-overwrite` and `lost-update` are skipped.
+/// This implementation is for stateright's other checkers. The model has one property, `safe`, which says that no property is
+/// violated, no code panics, and every step can be judged. `safe` leaves out `belief-overlap`, unless `stale-overwrite` and
+/// `lost-update` are skipped.
 ///
-/// Time passes tick by tick, so a drift must fit the tick. Only [`System::check`] uses zones and
-/// symmetry, judges `sometimes`, and tells a proof from a vacuous or unfinished search.
+/// Time passes one tick at a time, so the length of a drifting timer must be a whole number of ticks. Only [`System::check`] uses
+/// zones (sets of clock values) and symmetry, judges `sometimes`, and distinguishes a proof from a vacuous or unfinished search.
 impl<A: Checkable> Model for System<A> {
     type State = State<A>;
     type Action = Action;
@@ -44,6 +48,7 @@ impl<A: Checkable> Model for System<A> {
     }
 
     fn within_boundary(&self, state: &State<A>) -> bool {
+        // A state in which the boundary's condition fails with an error stays in the search, so that `safe` reports it.
         self.plan.contains(&state.world) != Ok(false)
     }
 

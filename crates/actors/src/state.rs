@@ -1,4 +1,5 @@
-//! The public view of a state.
+//! `State`, through which the user's code reads the states of the actors. It wraps a `World`, the internal state of the whole
+//! system, which stores the actors' values without their types.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -16,7 +17,8 @@ use crate::semantics::world::World;
 /// A state of a [`System`](crate::System), as an invariant sees it. Compare only states of the same system.
 pub struct State<A> {
     pub(crate) world: World,
-    /// In the Explorer, which prints a state with `Debug`, these give the names and the times.
+    /// These settings are present only in stateright's Explorer, which prints a state with `Debug`. They provide the names of the
+    /// actors and the length of a tick.
     pub(crate) settings: Option<Arc<Settings>>,
     actor: PhantomData<fn() -> A>,
 }
@@ -51,7 +53,7 @@ impl<A: Checkable> State<A> {
     }
 }
 
-// Deriving these would require them of `A`.
+// These traits are implemented by hand, because deriving them would require `A` to implement them too.
 impl<A: Checkable> Clone for State<A> {
     fn clone(&self) -> Self {
         State {

@@ -1,4 +1,8 @@
-//! Shows a checked system in stateright's Explorer.
+//! Shows a checked system in stateright's Explorer, a web page on which the user steps through executions.
+//!
+//! The check has already run, and its report has an *entry* for each property. A *path* is the list of steps of an execution, and
+//! a *world* is a state of the whole system. A step is either a *move*, in which something happens to an actor, or a *wait*, in
+//! which some *ticks* (units of time) pass.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
@@ -18,12 +22,13 @@ use crate::state::State;
 use crate::system::System;
 use stateright::{Model, Property};
 
-/// The system without its properties: the Explorer says "Safety holds" of any that it has not searched itself. The
-/// report's verdicts stand above the drawing instead.
+/// The model that the Explorer shows. It leaves out the system's properties, because the Explorer says "Safety holds" of any
+/// property that it has not searched itself. The report's verdicts are shown above the drawing instead.
 pub(super) struct Viewer<A: Checkable> {
     system: System<A>,
     report: Report,
-    /// The waits of the report's executions, by the state in which they begin.
+    /// The lengths of the waits in the report's executions, by the state in which they begin. The Explorer must offer these
+    /// waits, so that a link can lead to each of those executions.
     waits: HashMap<World, BTreeSet<u32>>,
     /// For each entry, the fragment of the address at which the Explorer shows its execution.
     links: Vec<Option<String>>,
@@ -58,11 +63,13 @@ impl<A: Checkable> Viewer<A> {
         viewer
     }
 
+    /// The report's entries, each with the link to its execution if it has an execution.
     pub(super) fn entries(&self) -> impl Iterator<Item = (&Entry, &Option<String>)> {
         self.report.entries.iter().zip(&self.links)
     }
 
-    /// The verdicts, and the drawing of a path from the initial state at the index `start`.
+    /// Returns HTML with the verdicts and a drawing of the execution that takes `actions` from the initial state with the index
+    /// `start`.
     pub(super) fn drawing(&self, start: usize, actions: &[Action]) -> String {
         let plan = &self.system.plan;
         let mut steps = vec![starts(&plan.machine).swap_remove(start)];
@@ -85,6 +92,8 @@ impl<A: Checkable> Viewer<A> {
         html + "</details>" + &drawing::svg(&Timeline::replay(plan, &steps))
     }
 
+    /// The fragment of the Explorer's address for a path. It lists the index of each step among the steps that the Explorer
+    /// offers at that point.
     fn link(&self, path: &[Step]) -> String {
         let machine = &self.system.plan.machine;
         let (mut world, mut choices) = (machine.before_start(), starts(machine));
@@ -98,7 +107,8 @@ impl<A: Checkable> Viewer<A> {
         link
     }
 
-    /// The moves, and a few waits: one tick, until each change, and as in the report.
+    /// The steps that the Explorer offers in a state. These are all possible moves and a few waits: one tick, the time until each
+    /// countdown runs out or a step is due, and the waits of the report's executions.
     fn choices(&self, world: &World) -> Vec<Step> {
         let machine = &self.system.plan.machine;
         let mut waits = self.waits.get(world).cloned().unwrap_or_default();
@@ -138,7 +148,8 @@ impl<A: Checkable> Model for Viewer<A> {
         Some(next)
     }
 
-    /// The page fails without a property. This one ends the Explorer's own search at once.
+    /// The page fails if the model does not have a property. This property is satisfied in the first state, so the Explorer's own
+    /// search ends immediately.
     fn properties(&self) -> Vec<Property<Self>> {
         vec![Property::sometimes(
             "starts; choose Init 0 to see the verdicts",

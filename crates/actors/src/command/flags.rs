@@ -1,4 +1,8 @@
-//! The options `--verbose` and `--no-reductions`. A program that has its own option of either name keeps it.
+//! The options `--verbose` and `--no-reductions`.
+//!
+//! These options are added to the command line of the user's program, which can have options of its own. If the program already
+//! has an option with one of these names, Fencepost does not add its option of that name. That is why clap's traits are
+//! implemented by hand.
 
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, Error, FromArgMatches};
 
@@ -35,7 +39,7 @@ impl Flag {
         command.arg(option.help(self.help))
     }
 
-    /// `None` if the program has taken the name.
+    /// Whether the flag was given. Returns `None` if the flag was not added, because the program has its own option of that name.
     fn value(&self, matches: &ArgMatches) -> Option<bool> {
         matches.try_get_one(self.id).ok().flatten().copied()
     }
@@ -49,7 +53,7 @@ pub(super) struct Flags {
 }
 
 impl Args for Flags {
-    /// A subcommand gets the program's global options only when it is built, so this waits until then.
+    /// A subcommand gets the program's global options only when clap builds it, so the flags are not added until then.
     fn augment_args(command: Command) -> Command {
         command.defer(|command| NO_REDUCTIONS.add_unless_taken(VERBOSE.add_unless_taken(command)))
     }

@@ -1,4 +1,5 @@
-//! JUnit XML, with a test case for each property. A library for it would add a dozen crates to every user's build.
+//! Writes a report as JUnit XML, with a test case for each property. The XML is written by hand, because a library for it would
+//! add a dozen crates to every user's build.
 
 use std::path::Path;
 
@@ -9,12 +10,15 @@ use crate::report::{Report, Verdict};
 
 struct Case<'a> {
     name: &'a str,
+    /// The XML element inside the test case: `system-out` if the property passes, `failure` if it is violated, and otherwise
+    /// `error`.
     element: &'static str,
     message: &'a str,
     details: String,
 }
 
-/// A slip of the shell's completion must not cost the user a file of their project.
+/// Returns an error if `file` is an existing source file, judged by its extension. A wrong tab completion in the shell must not
+/// overwrite a file of the user's project.
 pub(super) fn require_no_source(file: &Path) -> Result<(), Error> {
     let existing = file.canonicalize().unwrap_or_default();
     let extension = existing.extension().unwrap_or_default();
@@ -50,6 +54,7 @@ pub(super) fn xml(suite: &str, result: &Result<Report, Error>) -> String {
     xml + "</testsuite>\n</testsuites>\n"
 }
 
+/// One test case for each property, or a single test case with the error if the system could not be checked.
 fn cases(result: &Result<Report, Error>) -> Vec<Case<'_>> {
     let report = match result {
         Ok(report) => report,

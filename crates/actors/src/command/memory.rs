@@ -1,4 +1,7 @@
-//! The option `--max-memory`. A program that has its own option of that name keeps it.
+//! The option `--max-memory`.
+//!
+//! The option is added to the command line of the user's program, unless the program already has its own option of that name.
+//! That is why clap's traits are implemented by hand.
 
 use clap::{Arg, ArgMatches, Args, Command, Error, FromArgMatches, value_parser};
 

@@ -1,4 +1,8 @@
-//! The subcommands `check` and `explore`.
+//! The subcommands `check` and `explore` of a program that checks its own actors.
+//!
+//! `check` searches the system, prints the report and suggests the next command. `explore` does the same search, and then serves
+//! stateright's Explorer, a web page on which the user steps through the counterexamples. A `Plan` has the system, its properties
+//! and the limits of the search.
 
 #![allow(
     clippy::disallowed_methods,
@@ -32,7 +36,8 @@ use crate::report::{Paths, Report, Verdict};
 use crate::semantics::reaction::Checkable;
 use crate::system::System;
 
-/// What the other properties get after a counterexample, unless they are named. It takes about a second.
+/// The number of states that the search spends on the other properties after it has found a counterexample. This takes about a
+/// second. The limit does not apply if the user has named the properties with `--property`.
 const STATES_AFTER_FAILURE: usize = 25_000;
 
 /// The subcommands `check` and `explore`, with your own options `O`. Without options, use [`System::main`].
@@ -109,6 +114,7 @@ fn parse_duration(text: &str) -> Result<Duration, jiff::Error> {
 }
 
 impl SearchOptions {
+    /// Applies these options to the plan, runs the check and prints its report.
     fn check(&self, plan: &mut Plan) -> Result<(Report, Paths), Error> {
         if self.property.is_empty() {
             plan.states_after_failure = Limit::AtMost(STATES_AFTER_FAILURE);
@@ -159,9 +165,11 @@ impl<O: Args> Command<O> {
     }
 }
 
+/// Runs the subcommand `check`, and returns its exit code.
 fn check(mut plan: Plan, search: &SearchOptions, junit: Option<PathBuf>) -> Result<u8, Error> {
     junit.as_deref().map_or(Ok(()), junit::require_no_source)?;
     let result = search.check(&mut plan).map(|(report, _)| report);
+    // The JUnit file is written even if the check has ended in an error, which the file then reports.
     if let Some(file) = junit {
         let program = PathBuf::from(env::args_os().next().unwrap_or_default());
         let suite = program.file_stem().unwrap_or_default().to_string_lossy();
@@ -169,11 +177,13 @@ fn check(mut plan: Plan, search: &SearchOptions, junit: Option<PathBuf>) -> Resu
             .map_err(|error| Error(format!("cannot write {file:?}: {error}")))?;
     }
     let report = result?;
+    // Prints a command to run next: the user's own command line, with the subcommand `verb` and these further options.
     let suggest = |label, verb, options: &[&str]| {
         let words = env::args_os().map(|word| word.to_string_lossy().into_owned());
         let line = printable(&next::command(words, verb, options));
         print(&format!("{label:LABEL$}{line}\n"))
     };
+    // The search stopped early for these properties, because another property had a counterexample.
     let undecided = report.entries.iter().filter(|entry| entry.is_cut_short);
     let names = Vec::from_iter(undecided.flat_map(|entry| ["--property", &entry.name]));
     if !names.is_empty() {
@@ -187,6 +197,7 @@ fn check(mut plan: Plan, search: &SearchOptions, junit: Option<PathBuf>) -> Resu
     Ok(report.exit_code())
 }
 
+/// Runs the subcommand `explore`, and returns its exit code.
 fn explore<A: Checkable>(
     mut system: System<A>,
     search: &SearchOptions,
@@ -218,7 +229,7 @@ fn explore<A: Checkable>(
     Ok(0)
 }
 
-// clap derives these only for an enum, whose variants and fields would be public.
+// These traits forward to the private `Verb`. clap derives them only for an enum, whose variants and fields would then be public.
 impl<O: Args> Parser for Command<O> {}
 
 impl<O: Args> CommandFactory for Command<O> {

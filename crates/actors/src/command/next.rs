@@ -1,6 +1,7 @@
-//! The command to run after a check.
+//! Builds the command line that a report suggests to run after a check.
 
-/// Turns the words of a `check`, with its program, into a line for the shell that has this subcommand and these further options.
+/// Turns the arguments of a `check` into a line for the shell. `words` begins with the name of the program. The subcommand `verb`
+/// replaces `check`, the option `--junit` is left out, and `options` are appended.
 pub(super) fn command(
     mut words: impl Iterator<Item = String>,
     verb: &str,
@@ -20,6 +21,7 @@ pub(super) fn command(
     Vec::from_iter(line.into_iter().map(quoted)).join(" ")
 }
 
+/// Quotes a word for a POSIX shell, unless all of its characters are safe without quotes.
 fn quoted(word: String) -> String {
     let is_plain = |letter: char| {
         letter.is_alphanumeric() || std::path::is_separator(letter) || "-_.,:=".contains(letter)

@@ -1,4 +1,5 @@
-//! Serves stateright's Explorer to requests that are addressed to this machine.
+//! The HTTP server of `explore`. It serves the page of stateright's Explorer, and the routes from which that page loads states. A
+//! request is rejected unless its `Host` and `Origin` headers show that it is addressed to this machine.
 
 use std::error::Error;
 use std::net::TcpListener;
@@ -12,7 +13,7 @@ use crate::semantics::reaction::Checkable;
 const JSON: &str = "application/json";
 const TEXT: &str = "text/plain; charset=utf-8";
 
-/// Answers one request at a time, until the process ends.
+/// Handles one request at a time, until the process ends.
 pub(super) fn serve<A: Checkable>(
     viewer: Viewer<A>,
     listener: TcpListener,
@@ -36,11 +37,12 @@ pub(super) fn serve<A: Checkable>(
         ] {
             response.add_header(Header::from_bytes(name, value).expect("the headers are ASCII"));
         }
-        // An error here is the client's: it has left.
+        // An error here only means that the client has disconnected.
         _ = request.respond(response);
     }
 }
 
+/// The values of all headers of the request that have this name.
 fn values<'a>(request: &'a Request, name: &'static str) -> Vec<&'a str> {
     let named = request
         .headers()
@@ -49,7 +51,7 @@ fn values<'a>(request: &'a Request, name: &'static str) -> Vec<&'a str> {
     named.map(|header| header.value.as_str()).collect()
 }
 
-/// The content type and the body.
+/// Routes a request, and returns the content type and the body of the response.
 fn answer<A: Checkable>(
     page: &Page,
     routes: &Routes<Viewer<A>>,
@@ -68,6 +70,7 @@ fn answer<A: Checkable>(
                     entry["svg"] = routes.model().drawing(step.start, step.actions).into();
                 })
             });
+            // The outer error comes from the memory limit, and the inner error from the route.
             Ok((JSON, states??.to_string()))
         }
         (Method::Get, _, None) => {

@@ -1,4 +1,8 @@
-//! Tells which deliveries are copies or out of order, if the network is a set and so keeps no record of that.
+//! Works out which deliveries of an execution are duplicates or out of order, so that the timeline can say so.
+//!
+//! This is needed only if the network is a *set* of messages, like stateright's default network. Such a network can deliver each
+//! message in any order and any number of times, and does not record which delivery is the first. A *move* is one thing that
+//! happens to one actor, and a *link* has the messages from one actor to another.
 
 use crate::semantics::settings::Settings;
 use crate::semantics::step::{Input, Move};
@@ -15,7 +19,9 @@ struct Sent {
 }
 
 impl Unreceived {
-    /// Gives a delivery the form that it has on other networks, and notes what the move sends.
+    /// Rewrites a delivery into the form that it has on other networks, and records the messages that the move sends. The first
+    /// delivery of a message gets its position on its link, and any further delivery becomes a `ReceiveCopy`. `sends` has the
+    /// recipient and the content of each message.
     pub(super) fn follow(
         &mut self,
         settings: &Settings,

@@ -1,4 +1,5 @@
-//! Draws a timeline as SVG: one lane for each actor, with time running down.
+//! Draws the timeline of an execution as SVG. Each actor has a vertical line, its *lane*, and time runs down. Each row shows a
+//! step, with arrows for messages, bars for leases, pauses and crashes, and the step's text to the right of the lanes.
 
 use fencepost_escape::markup;
 
@@ -20,6 +21,7 @@ const VIOLATION: &str = "#c81e1e";
 pub(crate) fn svg(timeline: &Timeline<'_>) -> String {
     let mut body = text(6, ROW, INK, "time");
     let bottom = (timeline.rows.len() + 2) * ROW;
+    // `lanes` has the x coordinate of each actor's line, and `left` is where the next lane, or finally the text, begins.
     let (mut lanes, mut left) = (Vec::new(), MARGIN);
     for name in &timeline.plan.machine.settings.names {
         let width = name.chars().count().max(4) * CHARACTER + 8;
@@ -80,6 +82,7 @@ fn arrows(row: &Row, lanes: &[usize], y: usize) -> String {
             Input::Lose(it) => (lanes[it.src], "3"),
             _ => return format!("<circle cx='{x}' cy='{y}' r='3' fill='{INK}'/>"),
         };
+        // The horizontal distance from the tip of the arrowhead to its base.
         let back = if from < x { -8 } else { 8 };
         format!(
             "<path d='M{from} {y}H{x}' stroke='{INK}' stroke-dasharray='{dashes}'/>\

@@ -1,4 +1,5 @@
-//! Executions and assumptions, as text and drawings.
+//! Turns the results of a check of actors into text and drawings: the verdicts, the timeline and the cause of each
+//! counterexample, and the assumptions under which the verdicts hold.
 
 pub(crate) mod assumptions;
 pub(crate) mod cause;

@@ -1,8 +1,10 @@
-//! Finds retries: a block of steps that repeats.
+//! Finds blocks of steps that repeat immediately, such as retries. A timeline *folds* the repetitions, which means that it shows
+//! the block once, with a count.
 
 /// Folding fewer steps than this would save nothing.
 const FEWEST_FOLDED: usize = 4;
 
+/// A block of `length` steps that begins at the index `start`, and is directly followed by copies of itself.
 pub(super) struct Repeat {
     pub(super) start: usize,
     pub(super) length: usize,
@@ -10,11 +12,12 @@ pub(super) struct Repeat {
     pub(super) times: usize,
 }
 
-/// The repeats, in order and without overlap.
+/// Returns the repeats in order and without overlap. At each position, it chooses the block that folds the most steps.
 pub(super) fn find(steps: &[impl PartialEq]) -> Vec<Repeat> {
     let (mut found, mut start) = (Vec::new(), 0);
     while start < steps.len() {
         let rest = &steps[start..];
+        // The lengths descend because `max_by_key` returns the last maximum, so that the shortest block wins a tie.
         let candidates = (1..=rest.len() / 2).rev().map(|length| {
             let copies = rest
                 .chunks(length)

@@ -1,4 +1,8 @@
-//! The search. It merges zones, and counts only those facts that replay with exact times.
+//! The search of the states of a system of actors.
+//!
+//! The search represents time by *zones*, which are sets of possible clock values. It merges zones, so it can see *facts*, such
+//! as a violation, that no real execution has. A fact therefore counts only after an execution with exact times has been replayed
+//! and has reached it.
 
 pub(crate) mod findings;
 mod limits;

@@ -1,4 +1,7 @@
 //! Removes the steps that a counterexample does not need.
+//!
+//! A *path* is the list of steps of an execution, and a *world* is a state of the whole system. A *fact* is what the execution
+//! must show about its last state, such as the violation of a property.
 
 use super::findings::Fact;
 use crate::plan::Plan;
@@ -6,12 +9,14 @@ use crate::semantics::enabled::{can_wait, enabled};
 use crate::semantics::step::{Path, Step};
 use crate::semantics::world::World;
 
-/// Leaves out one step at a time, with the later ones that become impossible, for as long as the
-/// execution still reaches the fact. Returns the execution and its last state.
+/// Tries to leave out each step, together with the later steps that then become impossible, and keeps the change if the execution
+/// still reaches the fact. Returns the shortened execution and its last state.
 pub(super) fn shrink(plan: &Plan, mut path: Path, fact: &Fact) -> (Path, World) {
     let machine = &plan.machine;
+    // A removal can make an earlier step unnecessary, so repeat until a whole pass removes nothing.
     loop {
         let length = path.len();
+        // The first step starts the actors, and always stays.
         let mut world = machine.next(&machine.before_start(), &path[0]);
         let mut index = 1;
         while index < path.len() {
@@ -28,7 +33,8 @@ pub(super) fn shrink(plan: &Plan, mut path: Path, fact: &Fact) -> (Path, World) 
     }
 }
 
-/// Takes those of the steps that are possible. Returns them, if they reach the fact.
+/// Executes `steps` from `start`, and skips each step that is not possible. Returns the executed steps as soon as they reach the
+/// fact. Returns `None` if they never reach it, or if they lead to a state that the plan does not search.
 fn reach(plan: &Plan, start: &World, steps: &[Step], fact: &Fact) -> Option<Path> {
     let machine = &plan.machine;
     let (mut world, mut taken) = (start.clone(), Path::new());
@@ -50,6 +56,7 @@ fn reach(plan: &Plan, start: &World, steps: &[Step], fact: &Fact) -> Option<Path
     None
 }
 
+/// Merges consecutive waits into one wait, as long as their sum fits in a `u32`.
 fn join_waits(mut path: Path) -> Path {
     path.dedup_by(|later, earlier| match (earlier, later) {
         (Step::Wait(total), Step::Wait(ticks)) if *ticks <= u32::MAX - *total => {

@@ -1,4 +1,7 @@
-//! The user's conditions on the states of the actors.
+//! Evaluates the user's conditions on the states of the actors, such as invariants.
+//!
+//! The user can declare servers *interchangeable*. The search then treats two states as equal if they differ only in the order of
+//! those servers. That is correct only if every condition has the same value for every order, so this module tests that too.
 
 use std::collections::HashSet;
 use std::sync::{Arc, Mutex};
@@ -17,7 +20,7 @@ type Predicate = dyn Fn(&[Process]) -> bool + Send + Sync;
 pub(crate) struct Condition {
     pub(crate) name: String,
     predicate: Arc<Predicate>,
-    /// Hashes of the arguments for which every order of the servers gives the same answer.
+    /// A cache with the hashes of the arguments for which every order of the servers is known to give the same result.
     symmetric: Arc<Mutex<HashSet<u64, FixedState>>>,
 }
 
@@ -30,6 +33,8 @@ impl Condition {
         }
     }
 
+    /// Evaluates the condition in a state. Fails if the user's code panics, or if the result depends on the order of
+    /// interchangeable servers.
     pub(crate) fn holds(&self, settings: &Settings, world: &World) -> Result<bool, Failure> {
         let answer = catch_panic(|| (self.predicate)(&world.actors))?;
         let servers = &settings.interchangeable;
@@ -44,6 +49,8 @@ impl Condition {
         Ok(answer)
     }
 
+    /// Fails unless the condition returns `answer` for every permutation of the `servers` within `actors`. Each level of the
+    /// recursion chooses the server for the position `servers[0]`.
     fn require_in_every_order(
         &self,
         servers: &[usize],
@@ -57,6 +64,8 @@ impl Condition {
             ));
         }
         for (index, &server) in servers.iter().enumerate() {
+            // Skip a server whose state equals the state of a server that was already tried, because it gives the same
+            // permutations.
             if servers[..index]
                 .iter()
                 .all(|&tried| actors[tried] != actors[server])

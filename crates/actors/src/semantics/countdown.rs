@@ -1,9 +1,13 @@
-//! The time until something happens.
+//! A *countdown* is the time that is left until something happens, such as the expiry of a lease. It is counted in *ticks*, the
+//! unit of time.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Countdown {
+    /// Exactly this many ticks are left.
     Ticks(u32),
-    /// Any value that this clock has in the zone beside the world. Only the search creates these.
+    /// The time that is left is not a single number. The search keeps a *zone*, a set of possible clock values, together with the
+    /// state, and the countdown can have any value that the clock with this index has in that zone. Only the search creates this
+    /// variant.
     Clock(u32),
     Never,
 }
@@ -30,7 +34,7 @@ impl Countdown {
     }
 }
 
-/// When a timer can fire, or a pause can end. Both ends are included.
+/// The period in which a timer can fire or a pause can end. Both ends are included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Window {
     pub(crate) earliest: Countdown,

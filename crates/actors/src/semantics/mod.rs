@@ -1,4 +1,5 @@
-//! The transition system. Only `reaction` knows the types of the user's actors.
+//! Defines the states of a system of actors, and the steps that lead from one state to the next. Start with `world` for the
+//! states, `step` for the steps and `transition` for their effects. Only `reaction` knows the types of the user's actors.
 
 pub(crate) mod condition;
 pub(crate) mod countdown;

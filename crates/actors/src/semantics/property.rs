@@ -1,4 +1,7 @@
-//! The built-in properties.
+//! The built-in properties of a system of actors, with their names and the sentences that reports print for them.
+//!
+//! The properties are decided from *events*, with which the user says what a step means for the lock, such as a grant or a write.
+//! A proof is *vacuous* if the situation that the property is about never arises.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum BuiltIn {
@@ -13,7 +16,7 @@ pub(crate) enum BuiltIn {
 /// What one step shows about a property, from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Evidence {
-    /// The step could have violated it, so a proof is not vacuous.
+    /// The property applies to the step and holds, so a proof of the property is not vacuous.
     Held,
     /// The step cannot be judged, for this reason.
     Unclear(&'static str),
@@ -29,6 +32,7 @@ impl BuiltIn {
         Self::StaleOverwrite,
         Self::LostUpdate,
     ];
+    /// The properties that detect damage to the data.
     pub(crate) const HARMS: [Self; 2] = [Self::StaleOverwrite, Self::LostUpdate];
 
     pub(crate) fn name(self) -> &'static str {
@@ -42,6 +46,7 @@ impl BuiltIn {
         }
     }
 
+    /// The sentence that describes a violation of the property.
     pub(crate) fn violation(self) -> &'static str {
         match self {
             Self::GrantOverlap => "two clients' leases overlap on one server",
@@ -55,7 +60,7 @@ impl BuiltIn {
         }
     }
 
-    /// The event without which it is not checked.
+    /// The name of the event without which the property is not checked.
     pub(crate) fn event(self) -> &'static str {
         match self {
             Self::GrantOverlap | Self::DoubleGrant => "grant",
@@ -65,6 +70,7 @@ impl BuiltIn {
         }
     }
 
+    /// The sentence that explains why a proof of the property is vacuous.
     pub(crate) fn vacuity(self) -> &'static str {
         match self {
             Self::GrantOverlap => "no server has an `Event::grant` for two clients",

@@ -1,4 +1,4 @@
-//! A set of actors, or of the items of an inbox.
+//! A set of small indices, stored as the bits of a `u64`. The members are actors, or items of an actor's inbox.
 
 use std::iter;
 use std::ops::{BitAnd, BitOr, BitOrAssign, Sub};
@@ -7,7 +7,7 @@ use std::ops::{BitAnd, BitOr, BitOrAssign, Sub};
 pub(super) struct Set(u64);
 
 impl Set {
-    /// Every member is below this.
+    /// Every member must be less than this number.
     pub(super) const CAPACITY: usize = u64::BITS as usize;
 
     pub(super) fn of(member: usize) -> Self {
@@ -29,6 +29,7 @@ impl Set {
     pub(super) fn iter(mut self) -> impl Iterator<Item = usize> {
         iter::from_fn(move || {
             let lowest = (self.0 != 0).then_some(self.0.trailing_zeros() as usize)?;
+            // Clear the lowest bit that is set.
             self.0 &= self.0 - 1;
             Some(lowest)
         })
