@@ -1,12 +1,13 @@
-//! Cancellation points for long computations, such as a step with millions of outcomes.
+//! Lets a search cancel a long computation, such as a step with millions of outcomes.
 //!
-//! A search installs a handler for its thread, which cancels by unwinding. Without one, checkpoints do nothing.
+//! The computation calls a *checkpoint* function in its loops. A search installs a handler for its thread, which the checkpoints
+//! call, and which cancels the computation by unwinding the stack. If no handler is installed, the checkpoints do nothing.
 
 use std::cell::Cell;
 
-/// Checkpoints per reading of the clock.
+/// Only one in this many checkpoints asks the handler to read the clock.
 pub const CLOCK_STRIDE: u32 = 64;
-/// Items per memory check.
+/// A growing collection asks the handler to check the memory once for this many items.
 pub const MEMORY_STRIDE: usize = 4096;
 
 /// What a checkpoint asks the handler to check.

@@ -1,4 +1,5 @@
-//! Which lines and branches a search has executed. Both back ends record them here.
+//! Records which lines and branches of a model a search has executed. Both back ends, the interpreter and the compiled model,
+//! record them here. A line is identified by its routine (`CodeId`, also called a *code*) and its index in that routine (`Pc`).
 //!
 //! Bits are only ever set, so the result does not depend on how the threads of a search are scheduled.
 
@@ -19,13 +20,13 @@ pub const fn branch(result: bool) -> u8 {
 pub struct CoverageBits(Vec<Vec<AtomicU8>>);
 
 impl CoverageBits {
-    /// No bit is set.
+    /// Creates the coverage of a program, with no bit set.
     pub fn new(program: &Program) -> CoverageBits {
         let zeros = |code: &Code| code.lines.iter().map(|_| AtomicU8::new(0)).collect();
         CoverageBits(program.codes.iter().map(zeros).collect())
     }
 
-    /// Whether a line has a bit; `None` if there is no such line.
+    /// Whether this bit is set for a line. Returns `None` if there is no such line.
     #[inline]
     pub fn get(&self, code: CodeId, pc: Pc, bit: u8) -> Option<bool> {
         let line = self.0.get(usize::from(code))?.get(usize::from(pc))?;
@@ -40,12 +41,12 @@ impl CoverageBits {
         }
     }
 
-    /// One byte per line, for another process.
+    /// Returns one byte for each line, which another process of a distributed search can `merge`.
     pub fn to_bytes(&self) -> Vec<u8> {
         self.0.iter().flatten().map(|it| it.load(Relaxed)).collect()
     }
 
-    /// Adds the bytes of another process.
+    /// Sets the bits that another process has exported with `to_bytes`.
     pub fn merge(&self, bytes: &[u8]) {
         for (line, bits) in self.0.iter().flatten().zip(bytes) {
             line.fetch_or(*bits, Relaxed);

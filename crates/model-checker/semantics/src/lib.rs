@@ -1,5 +1,8 @@
-//! What a program means: the reference interpreter, the property monitors, and the next-state
-//! interface that the compiler implements and the search consumes.
+//! Defines what a *program*, the checked and resolved form of a model file, means.
+//!
+//! The `interpreter` executes a program step by step, and is the reference against which the compiled form is tested. The
+//! *monitors* in `property` follow an execution and detect violations. `next_state` is the interface that the compiler implements
+//! and that the search engines use.
 
 pub mod cancel;
 pub mod choice;

@@ -1,4 +1,9 @@
 //! The elements of a state vector. The search engines see a state as a vector of small integers, and each element is a *slot*.
+//!
+//! Two techniques make equivalent states equal, and both need to know what a slot means. *Symmetry reduction* renames identical
+//! clients or servers. *Normalisation* renumbers ids, and replaces each counter by its *rank*, which is its position among the
+//! counters that it can be compared with (its *class*). A *strong* slot keeps its counter or id in use, whereas a *weak* slot
+//! only refers to it. A *tick* is the transition in which one unit of time passes.
 
 use fencepost_language::program::{ClassId, ClientId, ServiceId};
 /// A state vector.
@@ -24,7 +29,7 @@ pub struct Slot {
 /// same order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Owner {
-    /// Global.
+    /// The slot belongs to the model as a whole.
     World,
     /// A server of a service.
     Server(ServiceId, u8),
@@ -39,16 +44,16 @@ pub enum Owner {
 /// How normalisation and symmetry reduction treat a slot's values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum SlotType {
-    /// Never renamed.
+    /// A value that is never renamed or renumbered.
     Plain,
     /// A client index plus this offset; 0 may mean nobody.
     Client(u16),
-    /// A server index of this service, plus this offset.
+    /// The index of a server, plus an offset. The first field is the service, and the second field is the offset.
     Server(u8, u16),
     /// A set of clients, one bit each.
     Clients,
-    /// A counter of this class. Values from the offset up are normalised to offset + rank; lower
-    /// ones are unchanged.
+    /// A counter of this class, with an offset in the second field. Values from the offset up are normalised to offset + rank,
+    /// and lower values are unchanged.
     Rank(ClassId, u16),
     /// A weak [`SlotType::Rank`]: it becomes 0 when no strong slot holds the value.
     WeakRank(ClassId, u16),

@@ -1,4 +1,7 @@
-//! The state of the clocks that can deviate from true time: drift phase, offset and jump budgets.
+//! The state of the clocks that can deviate from *true time*, the time of a perfect clock, which is counted in *ticks*.
+//!
+//! A clock that *drifts* runs fast or slow. It follows a repeating *drift cycle*, whose phases say how far the clock moves in
+//! each tick. A clock can also *jump*, as often as the model's jump rules allow.
 
 use fencepost_language::program::{Bound, Program};
 
@@ -7,7 +10,7 @@ use fencepost_language::program::{Bound, Program};
 pub struct ClocksState {
     /// One entry per clock.
     pub all: Vec<ClockState>,
-    /// The remaining budget of each jump rule.
+    /// For each jump rule, how many more jumps it allows.
     pub jumps_left: Vec<Bound>,
 }
 

@@ -1,4 +1,9 @@
 //! Evaluates the conditions of user properties in a state, and signals the labels that they refer to.
+//!
+//! A condition is compiled like a routine that reads only its local variables. A *probe* says which part of the global state is
+//! copied into one of those variables first. A *history variable* (`Ghost`) is a Boolean that depends on the past of the
+//! execution, such as whether a thread is at a label. The property's *monitor* keeps the history variables up to date from the
+//! *signals* that the interpreter emits. A property has one *instance* for each value of its `for-each`.
 
 use fencepost_language::program::properties::{Condition, Ghost, Probe};
 use fencepost_language::program::{Pc, Program, ThreadId};
@@ -63,6 +68,8 @@ impl State {
 }
 
 impl Run<'_> {
+    /// Signals that a thread enters the label of the step at `pc`, if the step has a label. Only a user property needs this
+    /// signal.
     pub(super) fn enter_label(&mut self, thread: ThreadId, pc: Pc) {
         if self.program().selected_property().is_some()
             && let Some(label) = self.program().thread_code(thread).label_of_step(pc)
@@ -71,6 +78,7 @@ impl Run<'_> {
         }
     }
 
+    /// Signals that a thread is no longer at a label. Only a user property needs this signal.
     pub(super) fn leave_label(&mut self, thread: Option<ThreadId>) {
         if self.program().selected_property().is_some()
             && let Some(thread) = thread

@@ -9,7 +9,8 @@ use fencepost_language::program::Program;
 pub struct Interpreter {
     /// The program to execute.
     pub program: Arc<Program>,
-    /// Disables the dead-variable reset. No verdict depends on it.
+    /// If this is true, the interpreter does not reset *dead* variables, whose values will never be read again. No verdict
+    /// depends on this option.
     pub keeps_everything: bool,
 }
 

@@ -1,5 +1,7 @@
-//! The initial state, and the `Begin` event that chooses nondeterministic initial values and clock
-//! rates.
+//! Builds the initial state of a model, and executes the event `Begin`.
+//!
+//! There is only one initial state. A variable that is declared `= any`, called an *open* variable, gets its value in `Begin`,
+//! which also chooses the rates of the clocks. Each combination of these choices gives another successor of the initial state.
 
 use fencepost_language::program::Type;
 use fencepost_language::program::initial_state::VariableOwner;
@@ -14,8 +16,8 @@ impl Interpreter {
     pub fn initial(&self) -> State {
         let state = State::initial(&self.program);
         let mut run = Run::new(self, &state, Choices::new(), &[]);
-        // Internal actions can be enabled initially. An error in a guard is reported by the first
-        // step, which evaluates it again.
+        // The actions and rules of the services can be enabled from the start, so their deadlines must start now. An error in a
+        // guard is ignored here, because the first step evaluates the guard again and reports the error.
         let _ = run.count_down();
         run.settle().expect("no instant is stored yet");
         run.state.0.into_owned()
@@ -23,7 +25,7 @@ impl Interpreter {
 }
 
 impl Run<'_> {
-    /// Makes all initial choices.
+    /// Executes `Begin`, which makes all initial choices.
     pub(super) fn initialise(&mut self) -> Fallible<()> {
         let program = self.program();
         self.choose_initial(&program.open_variables(&program.homes()))?;
@@ -32,7 +34,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Chooses the initial values of these variables.
+    /// Chooses the initial values of these variables. Each is given as its owner and its index among the variables of that owner.
     pub(super) fn choose_initial(&mut self, variables: &[(VariableOwner, usize)]) -> Fallible<()> {
         let program = self.program();
         for (owner, at) in variables {
@@ -42,7 +44,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Any value of a type; for a table one for each of its members.
+    /// Chooses any value of a type. For a table, it chooses a value for each entry separately.
     fn any_value(&mut self, ty: &Type) -> Fallible<Value> {
         let program = self.program();
         if let Type::Table(domain, of) = ty {

@@ -1,5 +1,9 @@
-//! Enumerates the instances of internal actions and declared faults: one per server and binder
-//! valuation.
+//! Enumerates the instances of a service's internal actions and declared faults.
+//!
+//! An *internal action* is something that a service does without being called. It is either a `when` rule, which must run by its
+//! deadline, or an `action`, which is optional. A *declared fault* is a fault that the model file defines. Both can have
+//! *binders*, which are parameters that range over a finite *domain*, such as the clients. An *instance* is an action or fault
+//! together with one server and one value for each binder.
 
 use fencepost_language::program::{Domain, Program, ServerId, ServiceId};
 use smallvec::SmallVec;
@@ -31,17 +35,19 @@ impl Instance {
         }
     }
 
-    /// For an internal action, whether it is an `action` and not a rule.
+    /// Whether this instance of an internal action is an `action`, and not a rule.
     pub(super) fn is_optional(&self, program: &Program) -> bool {
         let service = &program.services[self.service];
         service.acts[usize::from(self.number)].is_optional
     }
 }
 
+/// The number of deadlines that the state stores for a service, which is one for each instance of an internal action.
 pub(super) fn countdowns(program: &Program, service: ServiceId) -> usize {
     actions(program, service).count()
 }
 
+/// All instances of the service's internal actions.
 pub(super) fn actions(
     program: &Program,
     service: ServiceId,
@@ -53,6 +59,7 @@ pub(super) fn actions(
     })
 }
 
+/// All instances of the service's declared faults.
 pub(super) fn faults(program: &Program, service: ServiceId) -> impl Iterator<Item = Instance> + '_ {
     let it = &program.services[service];
     (0..).zip(&it.faults).flat_map(move |(number, fault)| {
@@ -61,6 +68,7 @@ pub(super) fn faults(program: &Program, service: ServiceId) -> impl Iterator<Ite
     })
 }
 
+/// All instances of one action or fault, by server and then by the values of the binders.
 fn instances<'a>(
     program: &'a Program,
     service: ServiceId,
@@ -70,7 +78,7 @@ fn instances<'a>(
 ) -> impl Iterator<Item = Instance> + 'a {
     let is_empty = binders.iter().any(|it| it.size(program) == 0);
     let first = (!is_empty).then(|| std::iter::repeat_n(0, binders.len()).collect());
-    // The last binder changes fastest.
+    // Count through the combinations like the digits of a number, so that the last binder changes fastest.
     let next = move |bound: &Choices| {
         let has_more = |at: &usize| usize::from(bound[*at]) + 1 < binders[*at].size(program);
         let at = (0..bound.len()).rfind(has_more)?;

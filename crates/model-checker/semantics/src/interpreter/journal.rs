@@ -1,4 +1,5 @@
-//! Records the variables that one event reads and writes, for traces.
+//! A *journal* lists the variables that one event (a step of the model) reads and writes, in order. The explanation of a
+//! counterexample uses the journals to find out which steps depend on which. `recording.rs` fills the journal.
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{CodeId, Pc, ServerId, ServiceId, ThreadId};
@@ -28,7 +29,7 @@ pub struct Location {
 }
 
 impl Location {
-    /// Whether one of the two contains the other.
+    /// Whether the two locations are equal, or one location is a part of the other.
     #[must_use]
     pub fn overlaps(&self, other: &Location) -> bool {
         (self.scope, self.variable) == (other.scope, other.variable)
@@ -51,7 +52,7 @@ pub enum Entry {
         old: Value,
         /// The location's value after the write.
         new: Value,
-        /// The instruction, unless an initial value is chosen.
+        /// The instruction that writes. It is `None` if the write is the choice of an initial value.
         at: Option<(CodeId, Pc)>,
     },
     /// The code tests whether this thread is stopped.

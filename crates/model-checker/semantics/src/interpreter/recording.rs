@@ -1,4 +1,5 @@
-//! Records the [journal](super::journal) of an event.
+//! Records the [journal](super::journal) of an event, which lists the variables that this step of the model reads and writes. A
+//! journal is not recorded during a search. `Product::journal` executes the event again to obtain it.
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Base, ClientId, ServiceId};
@@ -9,7 +10,7 @@ use super::signal::Agent;
 use super::{Event, Product, ProductState};
 
 impl Product {
-    /// The accesses of an event in order, including those of the condition that enables it.
+    /// The reads and writes of an event in order, including the reads of the condition that enables the event.
     ///
     /// # Errors
     /// On a run-time error in the model.
@@ -24,6 +25,7 @@ impl Product {
 }
 
 impl Run<'_> {
+    /// Adds an entry to the journal. If no journal is being recorded, the entry is not even computed.
     pub(super) fn record(&mut self, entry: impl FnOnce(&Self) -> Entry) {
         if self.output.journal.is_some() {
             let entry = entry(self);
@@ -31,7 +33,10 @@ impl Run<'_> {
         }
     }
 
+    /// Translates a variable as the running code names it (`base`) into a location that includes the variable's owner. `path`
+    /// selects a table entry or a field within the variable.
     pub(super) fn location(&self, frame: &Frame, base: Base, path: &[usize]) -> Location {
+        // The ids 0 here and below are placeholders, for code that does not run for a client or on a server.
         let client = self.client_of(frame.executor).unwrap_or(ClientId(0));
         let (service, server) = match frame.executor {
             Executor::Server {

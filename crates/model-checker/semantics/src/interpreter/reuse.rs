@@ -1,4 +1,5 @@
-//! Copies of states that reuse the memory of their destination, which a derived `clone_from` does not.
+//! Implements `Clone` for the types of a state by hand, so that `clone_from` reuses the memory that the destination has already
+//! allocated. A derived `clone_from` does not reuse it.
 
 use super::{ClientState, ClocksState, ServiceState, State, ThreadState, Value};
 

@@ -1,7 +1,9 @@
-//! FIFO order of server-to-server messages.
+//! Keeps the messages from one server to another in first-in, first-out (FIFO) order.
 //!
-//! All links from one server to another share a connection, whichever client they serve, so a
-//! replica applies changes in its primary's order.
+//! The state stores messages by *link*, and two servers have a separate link for each thread on whose behalf they send. All links
+//! from one server to another share a connection, whichever client they serve, so a replica applies changes in its primary's
+//! order. A request's *turn* is its position on that connection, counted from 1. The turn 0 means that the message is not part of
+//! this order.
 
 use fencepost_language::program::{Link, Program, ServerId, ServiceId};
 
@@ -31,7 +33,8 @@ impl State {
         same.flat_map(|(_, messages)| messages)
     }
 
-    /// The FIFO position for a new request; 0 if it is unordered.
+    /// The turn of a new request on this link. It is 0 if the sender is not a server, or if the network may reorder the service's
+    /// messages.
     pub(super) fn next_turn(&mut self, program: &Program, link: Link) -> u8 {
         if link.from.server.is_none() || program.network.reorders(link.service) {
             return 0;
@@ -42,7 +45,8 @@ impl State {
         turns.max().unwrap_or(0) + 1
     }
 
-    /// Removes a delivered request from the FIFO order.
+    /// Removes a delivered request from the order, and moves the other requests of its connection forward by one turn. `at` is
+    /// the index of the link, and `number` is the index of the message on that link.
     pub(super) fn takes_turn(&mut self, program: &Program, at: usize, number: usize) {
         if std::mem::take(&mut self.messages[at][number].turn) > 0 {
             for message in self.on_connection(program, program.network.links[at]) {

@@ -1,4 +1,9 @@
-//! Read-only views of thread status, pauses and values, for traces and schedules.
+//! Read-only views of a state, for printed traces and stored schedules: what a thread does next, whether it is paused, and the
+//! simplified form of a value.
+//!
+//! A thread runs in atomic *steps*. Between two steps it stands at a *yield point*, and the field `rests` of its code lists these
+//! points. An *observation* is a record of what a step did. Unique ids come from *pools*, which belong to the clients and the
+//! services.
 
 use fencepost_language::program::{Instruction, Program, ThreadId, Ticks};
 
@@ -7,7 +12,7 @@ use super::{ObservedValue, State, Value};
 /// The status of a thread.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ThreadStatus {
-    /// The thread is at `wait any`.
+    /// The thread is at `wait any`, where it can stay for any length of time.
     Away,
     /// The thread waits this many more ticks for its first step.
     Coming(Ticks),
@@ -46,7 +51,8 @@ impl State {
         }
     }
 
-    /// The remaining ticks of the pause of a thread, its client or its node; `Some(None)` if it is unbounded.
+    /// The remaining ticks of the pause of a thread, its client or its node. Returns `None` if the thread is not paused, and
+    /// `Some(None)` if the pause can last for any time.
     #[must_use]
     pub fn pause_of(&self, program: &Program, id: ThreadId) -> Option<Option<Ticks>> {
         let targets = program.pauses_of_thread(id);
@@ -58,7 +64,7 @@ impl State {
 }
 
 impl Value {
-    /// The value as observations carry it.
+    /// The simplified form in which observations carry the value. Compound values lose their content and become `Whole`.
     #[must_use]
     pub fn shown(&self) -> ObservedValue {
         match self {
@@ -84,7 +90,7 @@ impl Value {
     }
 }
 
-/// The stride between id pools.
+/// The distance between the numbers of two consecutive pools of ids.
 const ID_STEP: u16 = crate::next_state::IDS_PER_POOL;
 
 /// The number by which observations name an id.

@@ -1,4 +1,10 @@
 //! [`Watch`]: runs the built-in monitors on the observations and signals of one event.
+//!
+//! A *monitor* checks a property, and keeps its state in the numbers of `memory`. An *event* is one step of the model. Its
+//! *observations* say what it did, such as a write, and its *signals* add detail. A *mark* is a bit that describes the step for
+//! the liveness properties. A *cutoff* records that the search no longer covers every execution exactly, which prevents some
+//! proofs. A *promise* is one server's lease to one client. If the program has real durations (`timing`), timers end the
+//! promises.
 
 use super::cutoff::{Cutoff, Cutoffs};
 use super::signal::Signal;
@@ -9,7 +15,7 @@ use crate::next_state::IDS_PER_POOL;
 use crate::property::{CheckSet, Monitors};
 use fencepost_language::program::timing::Timing;
 
-/// The monitors of a product, while they follow one event.
+/// The monitors and their state, while they follow one event.
 pub struct Watch<'a> {
     monitors: &'a Monitors,
     cutoffs: &'a Cutoffs,
@@ -23,6 +29,8 @@ pub struct Watch<'a> {
 }
 
 impl<'a> Watch<'a> {
+    /// Starts to follow an event. `before` and `timers` are the timers before and after the event. The promises whose timers have
+    /// run out are ended first.
     pub(super) fn begin(
         monitors: &'a Monitors,
         cutoffs: &'a Cutoffs,
@@ -45,6 +53,7 @@ impl<'a> Watch<'a> {
 
     /// Follows a signal.
     pub fn signal(&mut self, signal: &Signal) {
+        // The number of this job's id is beyond the size of its pool, so the job cannot be followed exactly.
         if let Signal::Job(Value::Id {
             number: IDS_PER_POOL..,
             ..
@@ -61,7 +70,7 @@ impl<'a> Watch<'a> {
         output.cutoffs().for_each(|it| self.cutoffs.note(it));
     }
 
-    /// Follows an observation. `is_new` is whether [`Signal::NewGrant`] precedes it.
+    /// Follows an observation. `is_new` says whether [`Signal::NewGrant`] precedes the observation.
     pub fn observe(&mut self, seen: &Observation, is_new: bool) {
         let output = self.monitors.observe_with(self.memory, seen, is_new);
         self.marks |= output.marks;

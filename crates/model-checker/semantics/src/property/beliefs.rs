@@ -1,4 +1,9 @@
 //! Ghost state: which clients believe that they hold which lock.
+//!
+//! *Ghost state* is what the checker remembers about an execution, in the numbered *slots* of `memory`. It never affects the
+//! model. It is updated from *observations*, which say what a step did. A *footprint* is the set of slots that some code reads
+//! and writes. The methods that take a `Store` do not branch on a slot, so the same code can update a state or compute a
+//! footprint.
 
 use std::collections::BTreeMap;
 
@@ -11,11 +16,13 @@ use super::{CheckId, CheckSet, Property};
 use crate::interpreter::observation::Observation;
 use crate::slots::Owner;
 
-/// A belief lasts from `hold` until `drop` or the expiry of its timer.
+/// The slot of each client and lock, which is 1 while the client believes that it holds the lock. A belief lasts from `hold`
+/// until `drop`, or until the timer of a `hold while` expires.
 #[derive(Clone, Debug)]
 pub(crate) struct Beliefs(BTreeMap<(ClientId, LockId), SlotIndex>);
 
 impl Beliefs {
+    /// Allocates a slot for each lock that a client can hold, but only if one of the `asked` properties depends on beliefs.
     pub(crate) fn new(
         layout: &mut Layout,
         program: &Program,
@@ -35,6 +42,7 @@ impl Beliefs {
         Beliefs(slots)
     }
 
+    /// The pairs of a client and a lock that have a slot.
     pub(crate) fn all(&self) -> impl Iterator<Item = (ClientId, LockId)> {
         self.0.keys().copied()
     }
@@ -43,7 +51,7 @@ impl Beliefs {
         self.term(memory, client, lock) == 1
     }
 
-    /// [`Beliefs::believes`], for the ghost state without branches.
+    /// The same as [`Beliefs::believes`], but as a term that is 0 or 1, for code that must not branch on a slot.
     pub(crate) fn term<S: Store + ?Sized>(
         &self,
         store: &S,
@@ -68,7 +76,8 @@ impl Beliefs {
     }
 }
 
-/// The belief that an observation sets or clears.
+/// The belief that an observation sets or clears: the client, the lock, and whether the client now believes that it holds the
+/// lock.
 pub fn belief_change(seen: &Observation) -> Option<(ClientId, LockId, bool)> {
     match *seen {
         Observation::Held {
@@ -80,7 +89,7 @@ pub fn belief_change(seen: &Observation) -> Option<(ClientId, LockId, bool)> {
     }
 }
 
-/// Whether one of these properties depends on which clients hold.
+/// Whether one of these properties depends on which clients believe that they hold a lock.
 pub fn reads_beliefs(program: &Program, asked: CheckSet) -> bool {
     asked.contains(Property::BeliefOverlap)
         || asked.contains(Property::BeliefWithoutEnd)

@@ -1,11 +1,15 @@
-//! `double-grant`: clients that exclude each other hold a live quorum at the same instant.
+//! The monitor of `double-grant`: clients that exclude each other have the lock at the same time, according to the servers.
+//!
+//! A *lease* is one server's promise to one client, and a *grant* begins when a client's valid leases reach a *quorum* of the
+//! servers. The *ledger* is the part of the checker's *ghost state* that records the leases, in the numbered slots of `memory`. A
+//! *footprint* is the set of slots that the check can read or write.
 
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::monitor::{Monitor, MonitorResult};
 
-/// Stateless: the ledger knows who holds a quorum when another client's grant begins.
+/// This monitor does not have any state of its own. When a grant begins, it asks the ledger which other clients have a quorum.
 #[derive(Debug)]
 pub(super) struct DoubleGrant;
 

@@ -1,4 +1,8 @@
-//! `grant-overlap`: conflicting leases of one server overlap as half-open intervals.
+//! The monitor of `grant-overlap`: one server gives leases that overlap in time to clients that exclude each other. A lease
+//! includes its start but not its end, so the next lease may begin at the instant at which the previous lease ends.
+//!
+//! A lease *runs* while it is valid. The *ledger* is the part of the checker's *ghost state* that records the leases, in the
+//! numbered slots of `memory`. A *footprint* is the set of slots that the check can read or write.
 
 use super::context::Input;
 use super::ghost_state::GhostState;
@@ -6,7 +10,8 @@ use super::layout::Footprint;
 use super::monitor::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
-/// Stateless: checks the live leases of the same server to other clients.
+/// This monitor does not have any state of its own. When a server grants a lease, it checks that server's valid leases to other
+/// clients.
 ///
 /// A lease granted and released at `t` is empty and overlaps nothing (study guide, 5.5).
 #[derive(Debug)]

@@ -1,4 +1,8 @@
 //! [`PropertyId`]: one identifier for built-in and user properties, with their report sentences.
+//!
+//! A *user property* is declared in a `[property.NAME]` table of the model file. `starvation`, `leaked-lock`, `assertions` and
+//! each user property need a search of their own, on a copy of the program in which that property is *selected*. A *goal* is a
+//! user property that asks whether some state can be reached.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -79,7 +83,7 @@ impl PropertyId {
             .map_or(self, |_| PropertyId::Named(self.name()))
     }
 
-    /// Whether it is the built-in `leaked-lock`.
+    /// Whether this is the built-in `leaked-lock`, and not a user property of the same name.
     pub fn is_leak(self, program: &Program) -> bool {
         self == PropertyId::LEAKED_LOCK && self.declaration(program).is_none()
     }
@@ -92,7 +96,7 @@ impl PropertyId {
         }
     }
 
-    /// The property that a program is specialised for.
+    /// The property that is selected in this copy of a program, if any.
     pub fn selected_in(program: &Program) -> Option<PropertyId> {
         Some(match program.properties.selected? {
             Selection::Starvation => PropertyId::Starvation,
@@ -137,7 +141,8 @@ impl PropertyId {
         }
     }
 
-    /// Whether it is a reachability goal: a path is a success, and a proof that none exists a failure.
+    /// Whether the property is a goal. For a goal, an execution that reaches it is a success, and a proof that there is no such
+    /// execution is a failure.
     pub fn is_goal(&self, program: &Program) -> bool {
         self.declaration(program)
             .is_some_and(|it| it.kind == PropertyKind::Reachable)
@@ -236,7 +241,7 @@ impl fmt::Display for PropertyId {
     }
 }
 
-/// Leaks each distinct name once: stateright needs `&'static str`.
+/// Returns a `&'static str` for a name, which stateright needs. The memory of each distinct name is leaked once.
 fn intern(name: &str) -> &'static str {
     static NAMES: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
     let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);

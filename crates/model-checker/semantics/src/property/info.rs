@@ -1,4 +1,7 @@
 //! [`PropertyInfo`]: the name, sentences and verdict words that reports use for a property.
+//!
+//! A search looks for a *path*, an execution that leads to a certain kind of state. For most properties, a path is a violation. A
+//! *goal* is a property that asks whether some state can be reached, so a path to it is a success.
 
 use fencepost_language::program::Program;
 use fencepost_language::program::mode::UnlockedWrites;
@@ -19,7 +22,7 @@ impl<'a> PropertyInfo<'a> {
         PropertyInfo { id, program }
     }
 
-    /// The property that has this key in a search or trace of the program.
+    /// The property that a search or a trace of this program identifies by `check`.
     pub fn of(program: &'a Program, check: impl Into<CheckId>) -> PropertyInfo<'a> {
         PropertyInfo::new(program, check.into().id(program))
     }
@@ -34,7 +37,8 @@ impl<'a> PropertyInfo<'a> {
         self.id.is_goal(self.program)
     }
 
-    /// Whether a path to it is an example, not a violation. This is so for goals, and for `unlocked-write` unless it is required.
+    /// Whether a path to the property is an example, and not a violation. This is the case for goals, and for `unlocked-write`
+    /// unless that property is required.
     pub fn has_examples(self) -> bool {
         self.is_goal()
             || self.id == Property::UnlockedWrite.into()
@@ -51,7 +55,8 @@ impl<'a> PropertyInfo<'a> {
         self.id.violation(self.program)
     }
 
-    /// What it means that a search found a path, or proved that there is none.
+    /// The sentence that says what the result of a search means. `has_path` is true if the search found a path, and false if it
+    /// proved that there is no path.
     pub fn meaning(self, has_path: bool) -> String {
         if has_path == self.is_goal() {
             self.promise()
@@ -60,7 +65,8 @@ impl<'a> PropertyInfo<'a> {
         }
     }
 
-    /// Translates the word for a search's verdict, which treats a goal as a state to avoid.
+    /// Translates the search's word for a verdict into the word that reports print. The search treats a goal like any state to
+    /// avoid, and so calls a reached goal "violated".
     pub fn word(self, verdict: &'static str) -> &'static str {
         match verdict {
             "violated" if self.has_examples() => "reached",

@@ -1,4 +1,8 @@
-//! `lost-update`: an accepted write replaces a version that is neither its basis nor an ancestor of it.
+//! The monitor of `lost-update`: an accepted write replaces a value that the writer has not taken into account.
+//!
+//! The *basis* of a write is the version of the data from which it was computed. An update is lost if the replaced version is
+//! neither the basis nor an ancestor of the basis. The checker's *ghost state* records the bases, in the numbered slots of
+//! `memory`. A *footprint* is the set of slots that the check can read or write.
 
 use super::context::Input;
 use super::ghost_state::GhostState;
@@ -6,7 +10,7 @@ use super::layout::Footprint;
 use super::monitor::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
-/// Stateless: reads the bases in the ghost state.
+/// This monitor does not have any state of its own, and only reads the bases in the ghost state.
 #[derive(Debug)]
 pub(super) struct LostUpdate;
 

@@ -1,12 +1,16 @@
-//! Transition marks: the fixed bits from which liveness acceptance conditions are built.
+//! Defines the *marks*, which are bits that say what happens in a transition.
+//!
+//! A counterexample to a liveness property ends in a cycle that repeats forever. An *acceptance condition* describes such cycles
+//! by the marks that they must or must not contain. All marks share one `u32`: three fixed bits, then one bit for each of the
+//! first `LOCKS` locks, and then one bit for each of the first `THREADS` threads.
 
 use fencepost_language::program::{LockId, ThreadId};
 
-/// A tick ends.
+/// A tick, the model's unit of time, ends.
 pub const TICK: u32 = 1;
 /// A write is accepted.
 pub const WROTE: u32 = 1 << 1;
-/// A client executes `want`.
+/// A client executes `want`, which says that it asks for a lock.
 pub const WANTED: u32 = 1 << 2;
 
 /// How many locks have a mark.
@@ -14,14 +18,15 @@ pub const LOCKS: u8 = 9;
 /// How many threads have a mark.
 pub const THREADS: u8 = 20;
 
-/// A grant of this lock begins; `None` for locks from [`LOCKS`] on.
+/// The mark that says that a client gets this lock. Returns `None` if the lock's index is [`LOCKS`] or higher.
 #[must_use]
 pub fn granted(lock: LockId) -> Option<u32> {
     let lock = u8::from(lock);
     (lock < LOCKS).then(|| 1 << (3 + lock))
 }
 
-/// This thread takes a step; used for fairness under `pace = "any"`. `None` from [`THREADS`] on.
+/// The mark that says that this thread takes a step. It is used to rule out cycles in which a thread with `pace = "any"` could
+/// run but never does. Returns `None` if the thread's index is [`THREADS`] or higher.
 #[must_use]
 pub fn acted(thread: ThreadId) -> Option<u32> {
     let thread = u8::from(thread);

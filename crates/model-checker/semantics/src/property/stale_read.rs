@@ -1,4 +1,8 @@
-//! `stale-read`: a client serves a version that has lacked an accepted write ever since its request began.
+//! The monitor of `stale-read`: a client *serves* (hands out) a version of the data that is out of date. The version does not
+//! include an accepted write, and this has been so ever since the client's request began.
+//!
+//! The *basis* of a thread is the version that it works with. The checker's *ghost state* records the bases, in the numbered
+//! slots of `memory`. A *footprint* is the set of slots that the check can read or write.
 
 use super::context::Input;
 use super::ghost_state::GhostState;
@@ -6,7 +10,7 @@ use super::layout::Footprint;
 use super::monitor::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
-/// Stateless: reads the bases in the ghost state.
+/// This monitor does not have any state of its own, and only reads the bases in the ghost state.
 #[derive(Debug)]
 pub(super) struct StaleRead;
 

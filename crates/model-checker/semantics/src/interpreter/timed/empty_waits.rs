@@ -1,4 +1,8 @@
-//! Merges positions of a thread that differ only by a wait that takes no time.
+//! Merges two positions of a thread that differ only by a wait that takes no time, so that a search has fewer states.
+//!
+//! This applies to *timed* programs, which have real durations instead of ticks. A wait is *empty* if it is always over: it is a
+//! wait for the next tick, or a `wait until` whose condition is constantly true. A *label* (`Instruction::Step`) begins a new
+//! atomic step of the thread.
 
 use fencepost_language::program::control_flow::follow_jumps;
 use fencepost_language::program::{CodeId, Expr, Instruction, Literal, Pc, Program};
@@ -16,8 +20,9 @@ impl State {
     }
 }
 
-/// The label that follows a wait which is always over. A thread's next step is the same from there, but liveness and
-/// user properties can distinguish the two positions. A wait that begins a request does not count.
+/// If the instruction at `pc` is an empty wait that is followed by a label, returns the position of that label. A thread's next
+/// step is the same from both positions, but liveness and user properties can distinguish them. A wait that begins a request does
+/// not count as empty.
 pub fn after_empty_wait(program: &Program, code: CodeId, pc: Pc) -> Option<Pc> {
     let lines = &program.codes[code].lines;
     let is_empty = match lines.get(usize::from(pc)) {
@@ -30,7 +35,7 @@ pub fn after_empty_wait(program: &Program, code: CodeId, pc: Pc) -> Option<Pc> {
     next.filter(|it| matches!(lines.get(usize::from(*it)), Some(Instruction::Step)))
 }
 
-/// The value of a condition that reads nothing.
+/// The value of a condition that consists only of constants. Returns `None` for any other condition.
 fn constant(condition: &Expr) -> Option<bool> {
     match condition {
         Expr::Value(Literal::YesNo(it)) => Some(*it),

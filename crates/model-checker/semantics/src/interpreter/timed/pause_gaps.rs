@@ -1,6 +1,8 @@
-//! The minimum gap between two pauses of a thread.
+//! Enforces the *gap*, the minimum time between two pauses of a thread, in a program with real durations.
 //!
-//! The end of a pause starts a timer that no countdown refers to. While it runs, nothing pauses the same threads.
+//! The end of a pause starts a timer for the gap. Unlike most timers, it is only in the state's list of timers, and no variable
+//! or wait refers to it. While the timer runs, nothing pauses the same threads. A *rule* of the model says which *targets*
+//! (threads, clients or nodes) can pause, and how often.
 
 use fencepost_language::program::{PauseTarget, Program};
 
@@ -8,7 +10,7 @@ use super::{Site, Timer};
 use crate::interpreter::State;
 
 impl State {
-    /// Starts the gap after a pause, if its rule has one and allows another pause.
+    /// Starts the gap after a pause, if the pause's rule has a gap and still allows another pause.
     pub(in crate::interpreter) fn start_pause_gap(&mut self, program: &Program, of: PauseTarget) {
         let mut rules = program.adversary.pauses.iter().zip(&self.pauses_left);
         if let Some(gap) = program.pause_gap(of)
@@ -19,7 +21,8 @@ impl State {
         }
     }
 
-    /// Whether a gap forbids this pause now.
+    /// Whether a gap forbids this pause now. It does if the pause's rule has a gap, and one of the target's threads is paused or
+    /// still in the gap after a pause.
     pub(in crate::interpreter) fn is_in_pause_gap(
         &self,
         program: &Program,
@@ -34,7 +37,7 @@ impl State {
     }
 }
 
-/// The gaps among some timers, in the order that a state has them in.
+/// The timers of gaps among `timers`, sorted as they are in a state.
 pub(super) fn running(timers: &[Timer]) -> Vec<Timer> {
     let gaps = timers
         .iter()

@@ -1,4 +1,10 @@
-//! Whether a thread is under a hold, so that its reads count for `stale-decision`.
+//! Tracks whether a thread is *under a hold*, which means that it is in a lock's critical section, between `hold` and `drop`.
+//! Only the reads that a thread makes there count for `stale-decision`.
+//!
+//! Holds can nest, so the *depth* of a lock is the number of its open holds. Each depth is kept in a numbered *slot* of a
+//! `Store`. This code never branches on a slot, so that it can also be used to find the slots that it reads and writes. It
+//! computes with `Term`s instead, in which 0 is false, `x.is(n)` tests whether `x` equals `n`, and `c.choose(a, b)` is a
+//! conditional.
 
 use fencepost_language::analysis::decisions::{HeldLock, Holding};
 use fencepost_language::program::LockId;
@@ -6,9 +12,10 @@ use fencepost_language::program::LockId;
 use crate::property::basis::{Store, Term};
 use crate::property::layout::SlotIndex;
 
-/// The number of a thread's open holds of each lock. A thread that is always under a hold has no slots.
+/// The number of a thread's open holds of each lock. A thread that is always under a hold does not have slots.
 #[derive(Clone, Debug)]
 pub(super) struct Holds {
+    /// Whether the thread is always under a hold, because it works for a holder and never takes a lock itself.
     is_constant: bool,
     has_one_lock: bool,
     depths: Vec<(HeldLock, SlotIndex)>,
@@ -28,7 +35,7 @@ impl Holds {
         self.depths.iter().map(|(_, slot)| *slot)
     }
 
-    /// Whether the thread is under a hold of some lock that passes the test.
+    /// Whether the thread is under a hold of some lock that passes the test. `x.is(0).is(0)` means that `x` is not 0.
     fn has<S: Store + ?Sized>(&self, store: &S, test: impl Fn(LockId) -> bool) -> S::Term {
         let depths = self.depths.iter().filter(|(held, _)| test(held.lock));
         depths.fold(
@@ -50,7 +57,7 @@ impl Holds {
         }
     }
 
-    /// Replaces the depth of one lock by a function of that depth.
+    /// Replaces the depth of one lock by a function of that depth. The result is limited to the lock's `max_depth`.
     pub(super) fn update<S: Store + ?Sized>(
         &self,
         store: &mut S,
@@ -58,6 +65,7 @@ impl Holds {
         new: fn(u16) -> u16,
     ) {
         for (held, slot) in self.depths.iter().filter(|(held, _)| held.lock == lock) {
+            // `new` cannot be applied to a term, so build a chain of conditionals with one case for each possible depth.
             let value = (0..=held.max_depth).fold(Term::number(0), |otherwise, old| {
                 let depth = Term::number(new(old).min(held.max_depth));
                 store.get(*slot).is(old).choose(depth, otherwise)
@@ -66,7 +74,8 @@ impl Holds {
         }
     }
 
-    /// Starts the thread. `starter` is `None` if the starting thread never works under a lock.
+    /// Sets the depths of a thread that is being started. It gets the depth 1 for each lock whose hold it inherits from the
+    /// starting thread, and otherwise 0. `starter` is `None` if the starting thread never works under a lock.
     pub(super) fn inherit<S: Store + ?Sized>(&self, store: &mut S, starter: Option<&Holds>) {
         for (held, slot) in &self.depths {
             let value = match starter {
