@@ -1,11 +1,12 @@
-//! Names and readings of the modelled clocks.
+//! The names and readings of a model's clocks, for printed counterexamples. These clocks can drift or jump, and so can differ
+//! from *true time*, the time of a perfect clock. A `Frame` is the state between two steps of the counterexample.
 
 use fencepost_language::program::Program;
 use fencepost_language::program::clocks::ClockOwner;
 
 use crate::{Frame, Trace, time};
 
-/// "A's clock", "the clock of lock 2".
+/// The name of the clock with this index, such as "A's clock" or "the clock of lock 2".
 pub(super) fn clock(program: &Program, number: u8) -> String {
     let clock = &program.adversary.clocks.all[usize::from(number)];
     match clock.of {
@@ -22,7 +23,7 @@ pub(super) fn shown(program: &Program, now: &Frame) -> Vec<(String, String)> {
         .collect()
 }
 
-/// The clocks that differ from true time somewhere in the trace.
+/// The indices of the clocks that differ from true time somewhere in the trace.
 pub(super) fn skewed(trace: &Trace) -> Vec<usize> {
     let differs = |clock: &usize| {
         let mut steps = trace.steps.iter();

@@ -1,4 +1,7 @@
 //! Counts the faults of a trace by kind and formats them as a phrase.
+//!
+//! A *trace* is a replayed counterexample. Each of its steps has an *event*, such as a crash, and *observations*, which say what
+//! happened during the event. The phrase is, for example, "1 pause and 2 lost messages".
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
@@ -46,6 +49,7 @@ impl Trace {
         faults
     }
 
+    /// Counts the first fault of a step that has at least one fault.
     fn count_fault(&self, step: &Step, faults: &mut Faults) {
         match step.event {
             Event::Pause(_) => faults.pauses += 1,
@@ -69,6 +73,7 @@ impl Trace {
 
 /// Whether some requests of the step reach their servers while other requests are lost.
 fn is_partial(step: &Step) -> bool {
+    // `answer: false` means that the request was lost, and not its response.
     let is_lost = |seen: &Observation| matches!(seen, Observation::Lost { answer: false, .. });
     let arrived = |seen: &Observation| matches!(seen, Observation::Called { .. });
     step.observes(is_lost) && step.observes(arrived)
@@ -102,6 +107,7 @@ impl Display for Faults {
             some(self.partial_attempts, "attempt").map(|it| it + " that reached only some servers"),
             some(self.lost_messages, "lost message"),
             some(self.doubled_requests, "duplicated request"),
+            // The plural of "crash" is not formed with a plain "s".
             match self.crashes {
                 crashes @ 2.. => Some(format!("{crashes} crashes")),
                 crashes => some(crashes, "crash"),

@@ -1,5 +1,9 @@
 //! A replayed state, extended with what the search omits: data values, concrete tokens and clock
 //! readings.
+//!
+//! A *protected value* is data whose reads and writes are checked. A *token* is a fencing token. The search *normalises* tokens
+//! by renumbering them, whereas a replay keeps their real numbers. The lists in a frame are indexed by the ids of the things that
+//! their comments name, in that order.
 
 use fencepost_language::program::pauses::is_client_paused;
 use fencepost_language::program::{ClientId, LockId, PauseTarget, Program, ServerId};
@@ -12,13 +16,15 @@ pub struct Frame {
     pub node: ProductState,
     /// Every protected value.
     pub values: Vec<DataValue>,
-    /// Per thread and protected value, what it last read or wrote, if that is still usable.
+    /// For each thread and protected value, what the thread last read or wrote, if that is still usable. Messages in flight count
+    /// as threads.
     pub memory: Vec<Vec<Option<DataValue>>>,
-    /// Per lock and server, the recorded holder. A shared grant has an entry per server and client.
+    /// For each lock and server, the holder that the server has recorded. A lock that several clients can share has an entry for
+    /// each server and client. `Frame::field` computes the inner index.
     pub holders: Vec<Vec<Option<ClientId>>>,
-    /// Per client and lock, the token given to `hold`.
+    /// For each client and lock, the token that the client gave to `hold`.
     pub tokens: Vec<Vec<Option<u16>>>,
-    /// For each client and lock, whether it acts as holder.
+    /// For each client and lock, whether the client believes that it holds the lock.
     pub believes: Vec<Vec<bool>>,
     /// Paused nodes and threads.
     pub paused: Vec<PauseTarget>,
@@ -30,6 +36,7 @@ impl Frame {
     pub(super) fn first(program: &Program, node: ProductState) -> Frame {
         let servers = |lock: &fencepost_language::program::Lock| {
             let all = program.services[lock.service].servers;
+            // Here `shared` means that all servers of the service share one variable for the lock.
             usize::from(if lock.shared { 1 } else { all })
         };
         let (threads, clients) = (program.threads_and_messages(), program.clients.len());
@@ -67,6 +74,7 @@ impl Frame {
         client: ClientId,
     ) -> usize {
         let fields = Frame::fields(program, lock);
+        // If the lock has only one entry for each server, the remainder is 0 for every client.
         usize::from(server) * fields + usize::from(client) % fields
     }
 

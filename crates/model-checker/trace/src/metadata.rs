@@ -1,4 +1,4 @@
-//! Provenance that is embedded in exported traces.
+//! The description that is embedded in an exported counterexample, which says where the counterexample comes from.
 
 use serde::Serialize;
 

@@ -1,4 +1,6 @@
-//! The requests of a step, the holders of a lock and the status of a thread, for comparing the traces of two programs.
+//! Answers questions about one step of a trace, so that the traces of two programs can be compared: which requests the step
+//! makes, which clients have a lock, and why a thread cannot run. A *trace* is a replayed execution, and a *position* is the
+//! index of one of its steps.
 
 use fencepost_language::program::{ClientId, Instruction, LockId, ThreadId};
 use fencepost_semantics::interpreter::Response;
@@ -15,13 +17,13 @@ pub struct Request {
     pub client: ClientId,
     /// The name of the operation.
     pub operation: String,
-    /// "resource", "redis 2".
+    /// The name of the server, such as "resource" or "redis 2".
     pub server: String,
     /// Whether the service has other servers.
     pub is_replicated: bool,
-    /// What the step does with it.
+    /// What the step does with the request.
     pub stage: Stage,
-    /// Why it is refused, if that is known: "its token is 1, and the store has seen 2".
+    /// Why the request is rejected, if that is known, such as "its token is 1, and the store has seen 2".
     pub reason: Option<String>,
 }
 
@@ -54,8 +56,8 @@ pub fn has_quorum(trace: &Trace, position: usize, client: ClientId, lock: LockId
     trace.has_quorum(position, client, lock)
 }
 
-/// What keeps a thread from taking a step before this position, other than the end of the tick: "A is paused",
-/// "B's worker waits 3 ticks".
+/// Says what keeps a thread from taking a step before this position, such as "A is paused" or "B's worker waits 3 ticks". Returns
+/// `None` if the thread can run, or only waits for the end of the tick.
 #[must_use]
 pub fn hindrance(trace: &Trace, position: usize, thread: ThreadId) -> Option<String> {
     let (program, now) = (trace.program(), trace.before(position));
@@ -69,6 +71,8 @@ pub fn hindrance(trace: &Trace, position: usize, thread: ThreadId) -> Option<Str
                 return None;
             };
             let state = &now.node.state;
+            // A thread at a call does not wait for a response if it has already taken its step in this tick, or must take a step
+            // now.
             if state.threads[thread].acted || state.is_due(program, thread) {
                 return None;
             }

@@ -1,6 +1,9 @@
 //! Gives a trace the precision at which [`crate::time`] shows its times.
 //!
 //! Schedules and JSON need exact times. The formats for people describe a rounded copy.
+//!
+//! A *trace* is a replayed execution. Only a program with real durations (`timing`) has times that are rounded. A step is
+//! *silent* if time passes or a timer expires in it without a visible effect.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -11,7 +14,7 @@ pub use fencepost_language::program::precision::Precision;
 
 use crate::{Step, Trace};
 
-/// The precision that tells the events of these traces apart.
+/// The precision that is needed to distinguish the times of the events in these traces.
 #[must_use]
 pub fn precision_for<'a>(traces: impl IntoIterator<Item = &'a Trace>) -> Precision {
     let mut instants = BTreeSet::from([0]);
@@ -35,7 +38,7 @@ pub fn with_precision<'a>(trace: &'a Trace, precision: &Precision) -> Cow<'a, Tr
     trace
 }
 
-/// The trace [`with_precision`] of its own events, unless it has a precision already.
+/// Applies [`with_precision`] with the precision that the trace's own events need, unless the trace already has a precision.
 #[must_use]
 pub fn rounded(trace: &Trace) -> Cow<'_, Trace> {
     if trace.program().timing.is_none() || precision(trace.program()).is_some() {

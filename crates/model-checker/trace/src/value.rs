@@ -1,21 +1,26 @@
-//! Formats protected values as the list of their writers, abridging long ones.
+//! Formats the values of a model's data for a printed counterexample.
+//!
+//! A *protected value* is data whose reads and writes are checked. The model does not say what it contains, so a trace represents
+//! it as the list of its writers: each write appends its client to the value that the client had read. A long value is
+//! *abridged*, which means that a part is replaced by "…". A *run* is a series of consecutive writes by one client. A *timed*
+//! trace has real durations instead of ticks.
 
 use fencepost_language::program::{ClientId, DataId, Program, ThreadId};
 
 use super::{DataValue, Trace};
 
-/// Longer values are abridged.
+/// A value with more writers than this is abridged.
 const SHOWN_WHOLE: usize = 12;
-/// Writers kept at each end of an abridged value.
+/// The number of writers that are shown at each end of an abridged value.
 const SHOWN_AT_AN_END: usize = 4;
 
-/// A timed trace keeps this many consecutive writes by one client. Keeping all would take quadratic memory.
+/// A timed trace keeps at most this many consecutive writes by one client. Keeping all of them would take quadratic memory.
 const LONGEST_RUN: usize = 4;
 
-/// Follows the number of writes in an abridged value. A timeline keeps it on the line of that number.
+/// The text after the number of writes in an abridged value. A timeline keeps this text on the same line as that number.
 pub(super) const APPENDED: &str = " appended";
 
-/// The value that a client writes: its copy, if any, with itself appended.
+/// The value that a client writes: the value that it has read (`memory`), if any, with the client appended.
 pub(super) fn appended(
     program: &Program,
     memory: Option<&DataValue>,
@@ -28,6 +33,7 @@ pub(super) fn appended(
     value
 }
 
+/// Whether the value ends in a run of the maximum length, from which further writes may have been left out.
 fn ends_with_full_run(program: &Program, value: &[ClientId]) -> bool {
     program.timing.is_some()
         && value
@@ -61,6 +67,7 @@ pub(super) fn show(program: &Program, value: &[ClientId]) -> String {
     }
     let begin = joined(program, &value[..SHOWN_AT_AN_END]);
     let end = joined(program, &value[value.len() - SHOWN_AT_AN_END..]);
+    // A timed trace shortens its runs, so the length of the list is not the number of writes.
     match program.timing {
         Some(_) => format!("'{begin}…{end}'"),
         None => format!("'{begin}…{end}' ({}{APPENDED})", value.len()),
@@ -71,6 +78,7 @@ pub(super) fn is_abridged(program: &Program, value: &[ClientId]) -> bool {
     value.len() > SHOWN_WHOLE || ends_with_full_run(program, value)
 }
 
+/// The names of the writers in order. The last writer of a run of the maximum length is shown as "…".
 fn joined(program: &Program, value: &[ClientId]) -> String {
     let one_letter_each = program
         .clients

@@ -1,4 +1,7 @@
-//! A trace's write log: each accepted or refused write with its client, grant and values.
+//! Lists the writes of a counterexample, whether accepted or rejected, each with its client, its lease and its values.
+//!
+//! A *protected value* is data whose reads and writes are checked. The writer's *grant* is the period of holding the lock on
+//! which the write relies, and it consists of one *lease* from each server that agreed. A *position* is the index of a step.
 
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::CheckSet;
@@ -23,9 +26,9 @@ pub struct Write {
     pub wrote: String,
     /// The previous value.
     pub before: String,
-    /// The reason for refusal; `None` if accepted.
+    /// The reason why the write was rejected, which is empty if it is not known. It is `None` if the write was accepted.
     pub refused: Option<String>,
-    /// The properties that it violates.
+    /// The properties that the step of this write violates.
     pub violated: CheckSet,
 }
 
@@ -44,6 +47,7 @@ impl Trace {
         positions.filter_map(of_step).collect()
     }
 
+    /// The write that an observation of the step at `position` reports. Returns `None` for any other observation.
     fn write(&self, position: usize, seen: &Observation) -> Option<Write> {
         let (thread, data, refused) = match seen {
             Observation::Wrote { thread, data, .. } => (*thread, *data, None),
@@ -77,7 +81,8 @@ impl Trace {
         })
     }
 
-    /// The writer's lease at this step: "[0, 10), over since 10".
+    /// Describes the writer's lease at this step, as in "`[0, 10)`, ended at 10". Of the grant's leases, it takes the lease that
+    /// was promised for the longest.
     fn lease_at(&self, grant: &Grant, position: usize) -> Option<String> {
         let leases = self.leases_of(grant);
         let lease = leases.iter().max_by_key(|lease| lease.promised)?;

@@ -1,4 +1,8 @@
-//! The text of a listing, without marks.
+//! Builds the text of a *listing*, which shows a model's code next to a counterexample. The *marks*, which say what the
+//! counterexample did on a line, are added later.
+//!
+//! A *source* is one piece of code in a model file, and a *block* is its text with a title. The *procedures of a storage* are
+//! built-in routines that the loader appends to a source that calls them.
 
 use fencepost_document::collections::OrderBy;
 use fencepost_language::program::{CodeId, Program};
@@ -8,7 +12,7 @@ use super::{CodeBlock, CodeLine};
 use crate::narrate::grouped;
 use crate::phrase::plain;
 
-/// A block for each source that has code of a service or client, with the index of the source. The procedures of a
+/// Returns a block for each source that has code of a service or client, paired with the index of the source. The procedures of a
 /// storage follow the code that calls them, as a second block of that source.
 pub(super) fn of(program: &Program, sources: &[Source]) -> Vec<(u16, CodeBlock)> {
     let services = program
@@ -33,6 +37,7 @@ pub(super) fn of(program: &Program, sources: &[Source]) -> Vec<(u16, CodeBlock)>
             blocks.push((index, block));
         }
     }
+    // Keep the files in the order in which they first appear, and sort the blocks of each file by their first line.
     let files: Vec<_> = blocks.iter().map(|it| it.1.file.clone()).collect();
     blocks.order_by(|(_, block)| {
         let file = files.iter().position(|it| *it == block.file);
@@ -48,7 +53,8 @@ pub(super) fn of(program: &Program, sources: &[Source]) -> Vec<(u16, CodeBlock)>
     blocks.into_iter().flat_map(parts).collect()
 }
 
-/// The loader appends these procedures to the code, and gives all their lines the place of the call.
+/// Removes the procedures of a storage from the end of a block, and returns them as a block of their own. The loader gives all
+/// their lines the place of the call. They can therefore be recognised: an empty range in them maps to a span that is not empty.
 fn split_off_procedures(block: &mut CodeBlock, source: &Source) -> Option<CodeBlock> {
     let is_appended = |start: usize| !source.place(&(start..start)).span().is_empty();
     let first = lines_with_offsets(source).position(|(start, _)| is_appended(start))?;
@@ -64,7 +70,8 @@ fn split_off_procedures(block: &mut CodeBlock, source: &Source) -> Option<CodeBl
     })
 }
 
-/// With escaped line breaks, several lines of code have the same number.
+/// The lines of a source, with their line numbers in the model file. If the file writes line breaks as escape sequences, several
+/// lines of code have the same number.
 fn lines(source: &Source) -> Vec<CodeLine> {
     let line = |(start, text): (usize, &str)| CodeLine {
         number: source.line_and_column(&(start..start)).0,
@@ -74,6 +81,7 @@ fn lines(source: &Source) -> Vec<CodeLine> {
     lines_with_offsets(source).map(line).collect()
 }
 
+/// The lines of a source's code, each with the byte offset at which it starts.
 fn lines_with_offsets(source: &Source) -> impl Iterator<Item = (usize, &str)> {
     let lines = source.code().trim_end().split_inclusive('\n');
     lines.scan(0, |end, text| {

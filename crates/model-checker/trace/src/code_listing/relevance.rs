@@ -1,4 +1,8 @@
-//! Selects the lines of a step that get a mark.
+//! Selects the lines of a model's code that get a *mark* in the listing of a counterexample. A mark says that a step executed the
+//! line.
+//!
+//! The *slice* is the set of steps on which the violation depends. With a slice, only the lines that contribute to the violation
+//! are marked. A *position* is the index of a step, and a step's *journal* lists its reads and writes of variables.
 
 use fencepost_language::program::{Instruction, Type};
 use fencepost_semantics::interpreter::Event;
@@ -8,7 +12,8 @@ use super::execution::{Executed, Execution, LineId};
 use crate::Trace;
 use crate::slice::Slice;
 
-/// The lines in the order of their execution. Without a slice, these are all that do something.
+/// The lines of one step that get a mark, in the order of their execution. Without a slice, these are all lines that do
+/// something.
 pub(super) fn lines(execution: &Execution<'_>, slice: Option<&Slice>) -> Vec<LineId> {
     let mut lines = Vec::from_iter(execution.header);
     for it in &execution.instructions {
@@ -19,6 +24,8 @@ pub(super) fn lines(execution: &Execution<'_>, slice: Option<&Slice>) -> Vec<Lin
     lines
 }
 
+/// Whether an executed instruction deserves a mark. `it.next` is `None` if the step ends at the instruction, and `it.is_first` is
+/// true if the step begins there.
 fn matters(execution: &Execution<'_>, it: &Executed, slice: Option<&Slice>) -> bool {
     use Instruction as I;
     let (trace, position) = (execution.trace, execution.position);
@@ -33,10 +40,12 @@ fn matters(execution: &Execution<'_>, it: &Executed, slice: Option<&Slice>) -> b
                 && trace.wait_after(position).is_some()
                 && trace.time_before(slice.length) > trace.steps[position].tick
         }
-        // The step that passes it has the mark, unless the thread stays there.
+        // The step that continues past the wait gets the mark. If the thread stays at the wait forever, in a counterexample that
+        // ends in a loop, the thread's last step gets the mark.
         (I::WaitUntil(_) | I::Await { .. }, Some(_)) => {
             it.is_first || trace.loop_from.is_some() && is_last_of_thread(trace, position)
         }
+        // A change of a server's record of the lock holder always matters.
         (I::Set(place, _), _) if matches!(place.ty, Type::Grant(_)) => true,
         (
             I::Set(..) | I::Raise(_) | I::StartTimer(..) | I::Push(..) | I::Remove(..),
@@ -64,6 +73,7 @@ fn has_step<'a>(
     steps.any(|it| trace.steps[*it].thread() == thread)
 }
 
+/// Whether the thread of the step at `position` does not take any later step.
 fn is_last_of_thread(trace: &Trace, position: usize) -> bool {
     let thread = trace.steps[position].thread();
     let mut later = trace.steps[position + 1..].iter();

@@ -1,4 +1,8 @@
 //! Finds the fencing tokens of the reads and writes in a witness, which is the oracle's evidence for a violation.
+//!
+//! A client states its token with `hold`, when it begins to believe that it holds the lock. An `Action` is one read or write, and
+//! a *position* is the index of a step. In a lost update, the `basis` is the read from which the write `used` was computed, and
+//! `missed` has the writes that this read did not see. A `Fact` is one sentence of the explanation.
 
 use fencepost_language::program::LockId;
 use fencepost_oracle::{Action, OutdatedUse, Witness};
@@ -15,6 +19,8 @@ struct Hold {
     token: u16,
 }
 
+/// The last `hold` of the action's client up to the step that issued the action. Returns `None` if there is no such `hold`, or if
+/// that `hold` does not have a token.
 fn of(context: &Context<'_>, action: &Action) -> Option<Hold> {
     (0..=action.issued).rev().find_map(|position| {
         let mut seen = context.trace.steps[position].seen.iter().rev();
@@ -34,7 +40,7 @@ fn of(context: &Context<'_>, action: &Action) -> Option<Hold> {
     })?
 }
 
-/// States that two clients make the conflicting writes of a witness with the same token.
+/// Returns the fact that two clients make the conflicting writes of a witness with the same token, if they do.
 pub(super) fn shared(context: &Context<'_>, witness: &Witness) -> Option<Fact> {
     let [one, other] = match witness {
         Witness::StaleOverwrite(_, both) => *both,
@@ -54,7 +60,8 @@ pub(super) fn shared(context: &Context<'_>, witness: &Witness) -> Option<Fact> {
     is_shared.then(|| fact.about(Some(Subject::SameToken)))
 }
 
-/// The read of a lost update, if the write that it misses has a lower token, and so a fence on reads would refuse that.
+/// Returns the read of a lost update if the write that it misses has a lower token. A storage that remembered the tokens of reads
+/// would then have rejected that write.
 pub(super) fn overtaken_read(context: &Context<'_>, outdated: &OutdatedUse) -> Option<Action> {
     let (read, missed) = (outdated.basis?, outdated.missed.first()?);
     (of(context, missed)?.token < of(context, &read)?.token).then_some(read)

@@ -1,4 +1,8 @@
 //! Explains the violation of a user property, or the path to a goal, with the values that its condition read.
+//!
+//! A *user property* is a condition that the model file states, or its `assert` statements. A *goal* is a user property that asks
+//! whether a state can be reached. The `Evidence` has the place of the condition in the source, and the values that decided it.
+//! The *slice* is the part of the counterexample on which the violation depends.
 
 use fencepost_semantics::interpreter::Evidence;
 
@@ -14,8 +18,9 @@ impl Trace {
     }
 }
 
-/// When and how the condition was decided.
+/// The last sentence of the explanation, which says when and how the condition was decided.
 pub(super) fn conclusion(context: &Context<'_>, evidence: &Evidence) -> String {
+    // The time after this many steps.
     let after = |steps: usize| match steps.checked_sub(1) {
         Some(last) => context.time(last),
         None => "the start".to_owned(),
@@ -24,11 +29,13 @@ pub(super) fn conclusion(context: &Context<'_>, evidence: &Evidence) -> String {
         Some(steps) => format!("From {}", after(steps)),
         None => format!("At {}", after(context.slice.length)),
     };
+    // If no named property is selected, the evidence is a failed `assert`, which the sentence quotes.
     let assertion = context
         .quote_span(evidence.source, &evidence.span)
         .filter(|_| context.program.selected_property().is_none());
     let sentence = match assertion.zip(context.slice.length.checked_sub(1)) {
         Some((assertion, last)) => {
+            // Whether the `assert` is in an operation that the last step executes on a server.
             let is_in_operation = context.executed(last).iter().any(|it| {
                 let code = &context.program.codes[it.call.callee(context.program).code];
                 code.source == evidence.source && code.spans.contains(&evidence.span)

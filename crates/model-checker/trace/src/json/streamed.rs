@@ -1,11 +1,11 @@
-//! Writes JSON without holding all of its values, which take many times the memory of their text.
+//! Writes JSON without building all of its values in memory first, because the values take many times the memory of their text.
 
 use std::cell::RefCell;
 use std::io::{self, Write};
 
 use serde::{Serialize, Serializer};
 
-/// An array whose items are made while it is written, which works once.
+/// An array whose items are computed while it is serialised. Serialising consumes the iterator, so it works only once.
 pub(crate) struct Streamed<'a, T>(RefCell<Box<dyn Iterator<Item = T> + 'a>>);
 
 impl<'a, T> Streamed<'a, T> {
@@ -29,7 +29,7 @@ pub(crate) fn indented(document: &impl Serialize) -> serde_json::Result<String> 
     Ok(String::from_utf8(bytes).expect("JSON is UTF-8") + "\n")
 }
 
-/// Asks for memory before it grows.
+/// An output buffer that checks the memory limit before it grows.
 struct Buffer(Vec<u8>);
 
 impl Write for Buffer {

@@ -1,4 +1,7 @@
-//! The wordings of one action of a client.
+//! The texts that describe one action of a client in a counterexample, such as "acquires" or "reads 'A'".
+//!
+//! An action appears in two places: in the client's *lane*, which is its column of the timeline, and in the one-line *summary* of
+//! the step. A *stored schedule* is a file that lists the steps of an execution by their texts.
 
 /// What an action does, for the code that treats some actions differently.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -39,9 +42,9 @@ pub(super) struct Action {
     pub outcome: &'static str,
     /// The wording of the action. Stored schedules select the action by this text.
     pub lane: String,
-    /// The text in the client's lane, if it says more.
+    /// The text to print in the client's lane instead of `lane`, if there is more to say.
     pub shown: Option<String>,
-    /// The text in the step's summary, if it differs.
+    /// The text for the step's summary, if it differs from `lane`.
     pub summary: Option<String>,
     pub fails: bool,
 }
@@ -54,7 +57,7 @@ impl Action {
         }
     }
 
-    /// An action that is worded by its effect. The `object` follows the verb of its kind.
+    /// An action whose text describes its effect. The text is the verb of its kind, followed by `object` and `outcome`.
     pub(super) fn of_kind(kind: ActionKind, object: &str, outcome: &'static str) -> Action {
         Action {
             kind,

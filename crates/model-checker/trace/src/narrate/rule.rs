@@ -1,4 +1,9 @@
-//! Narrates a `when` rule, action or declared fault by its name and by what it changed.
+//! Describes a step that a service takes without being called: a `when` rule, an `action`, or a fault that the model declares.
+//! The description has the name of the rule and what it changed.
+//!
+//! It is written to the service's *cell* in a row of the timeline, and to the step's one-line *summary*. A stored *schedule*
+//! selects the step by a prefix of that summary, or of an *alias*, which is another accepted wording. The *trigger* is the header
+//! of a `when` rule, and the *bindings* are the values of its parameters.
 
 use super::{Narration, Narrator};
 use crate::phrase::{self, bracketed, plain, prefixed};
@@ -20,6 +25,7 @@ impl Narrator<'_> {
             .server
             .map_or_else(String::new, |it| phrase::which(program, service, it));
         let name = plain(rule.name.unwrap_or("a rule"));
+        // `title` goes into the cell, and `head` begins the summary.
         let (title, head) = match rule.trigger {
             Some(trigger) => (format!("runs {name}"), plain(rule.name.unwrap_or(trigger))),
             None if rule.kind == RuleKind::Action => (name.clone(), name),
@@ -34,6 +40,7 @@ impl Narrator<'_> {
         for notice in self.notices() {
             out.cell(service, notice);
         }
+        // `changes` lists the scalar variables for `true`, and the other variables for `false`.
         let mut effects = [
             self.notices(),
             self.changes(service, true),

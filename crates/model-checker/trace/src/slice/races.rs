@@ -1,4 +1,9 @@
-//! Anti-dependences: writes that come too late for a read. No step depends on them, but their order is often the bug.
+//! Finds the *races* of a counterexample: a thread reads a variable, and another thread or a service's rule changes the variable
+//! afterwards. Such a pair is also known as an anti-dependence. No step depends on the write, because it comes too late for the
+//! read, but the order of the two is often the bug.
+//!
+//! A *position* is the index of a step. A step's *journal* lists its reads (`Load`) and writes (`Store`), and a *location* is a
+//! variable or a part of a variable.
 
 use fencepost_language::program::{ServiceId, ThreadId};
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
@@ -6,10 +11,12 @@ use fencepost_semantics::interpreter::{Event, Observation};
 
 use crate::{Trace, changes, variables};
 
-/// A thread, and the operation that it calls.
+/// The thread that reads, and the operation through which it reads, if any. The operation is a service and an index into its
+/// operations.
 type Reader = (ThreadId, Option<(ServiceId, u8)>);
 
-/// A reader's last read of a location, and the first change of it by another thread or a rule.
+/// A reader's last read of a location, and the first change of that location by another thread or a rule. `read` and `write` are
+/// the positions of the two steps.
 pub(crate) struct Race {
     pub read: usize,
     pub write: usize,
@@ -22,8 +29,11 @@ pub(crate) struct Race {
 /// The races of the first `length` steps, in the order of their writes.
 pub(super) fn of(trace: &Trace, length: usize) -> Vec<Race> {
     let program = trace.program();
+    // `reads` has each thread's latest read of each location that has not changed since, as the reader, the position and the
+    // location.
     let (mut races, mut reads) = (Vec::<Race>::new(), Vec::<(Reader, usize, Location)>::new());
     for (position, step) in trace.steps[..length].iter().enumerate() {
+        // The delivery of a request counts as a step of the thread that sent it.
         let thread = match step.event {
             Event::Deliver { message, .. } => Some(program.sender(message)),
             _ => step.thread(),
@@ -42,6 +52,8 @@ pub(super) fn of(trace: &Trace, length: usize) -> Vec<Race> {
                         && variables::is_declared(changes::declaration(program, &location)) =>
                 {
                     let reader = (thread, operation);
+                    // The thread reads the location again. Its earlier race on the location is dropped if it reads through the
+                    // same operation, and is otherwise marked as read again.
                     races.retain_mut(|it| {
                         let is_same = it.reader.0 == thread && it.location.overlaps(&location);
                         it.is_read_again |= is_same;
@@ -60,6 +72,8 @@ pub(super) fn of(trace: &Trace, length: usize) -> Vec<Race> {
             }
         }
         for location in written {
+            // The write makes all reads of the location out of date. Each of them is a race, unless the writing thread made the
+            // read itself.
             let outdated = reads.extract_if(.., |it| it.2.overlaps(&location));
             for (reader, read, _) in outdated.filter(|it| Some(it.0.0) != thread) {
                 races.push(Race {

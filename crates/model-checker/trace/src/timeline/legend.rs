@@ -1,4 +1,5 @@
-//! The timeline's legend, limited to the symbols that occur.
+//! Writes the legend below the *timeline*, the table that shows a counterexample with a column for each client and service. The
+//! legend explains only the symbols that occur in this timeline.
 
 use fencepost_output::wrap::fill;
 
@@ -10,6 +11,7 @@ use crate::rounding::{Precision, precision};
 use crate::value::is_abridged;
 use crate::{LeaseEnd, Trace, time, variables};
 
+/// Returns the legend as one paragraph, wrapped to `width` columns.
 pub(super) fn draw(trace: &Trace, lines: &[Line], layout: &Layout, width: usize) -> String {
     let mut entries = entries(trace, lines, layout);
     entries.extend(
@@ -29,9 +31,11 @@ pub(super) fn draw(trace: &Trace, lines: &[Line], layout: &Layout, width: usize)
     fill(&format!("{text}."), options) + "\n"
 }
 
+/// The explanations of the symbols that occur in the trace and in the timeline's `lines`.
 fn entries(trace: &Trace, lines: &[Line], layout: &Layout) -> Vec<String> {
     let program = trace.program();
     let mut entries = vec![time::legend(program)];
+    // The first lease is the example of the notation for intervals. `at_first` is the end that was promised when it was granted.
     if let Some(lease) = trace.leases.first() {
         let interval = time::interval(program, lease.start, lease.at_first);
         entries.push(match lease.at_first {
@@ -71,6 +75,7 @@ fn entries(trace: &Trace, lines: &[Line], layout: &Layout) -> Vec<String> {
     if variables::has_bar(trace.program()) {
         entries.push("bar: the highest token the resource has seen".to_string());
     }
+    // Whether `part` occurs in a paragraph of a service's cell, or in the text of a client's action.
     let has_text = |part: &str| {
         has_row(&|row| {
             let cells = row.services.iter().flat_map(|it| &it.0).map(|it| &it.0);

@@ -1,4 +1,7 @@
-//! How the bars, marks and breaks of a strip look.
+//! Draws the shapes of the *strip*, an overview of a counterexample in which time runs to the right.
+//!
+//! A *bar* shows a period, such as a lease or a pause. A *mark* shows a single event, such as a write. A *break* is a part of the
+//! time axis that is not to scale. All sizes are in pixels.
 
 use super::story::{BarKind, MarkKind};
 use crate::svg::elements::Symbol;
@@ -6,10 +9,10 @@ use crate::svg::paint::{Canvas, Colour, Point};
 
 /// The height of a bar.
 pub(super) const HEIGHT: f64 = 15.0;
-/// The length of the tip of a bar that goes on.
+/// The length of the pointed tip of a bar whose period continues.
 const TIP: f64 = 6.0;
 
-/// A bar whose middle is at `y`.
+/// Draws a bar from `left` to `right`, whose middle is at the height `y`. If `goes_on` is true, the bar ends in a pointed tip.
 pub(super) fn bar(
     canvas: &mut Canvas,
     kind: BarKind,
@@ -18,6 +21,7 @@ pub(super) fn bar(
     goes_on: bool,
     colour: Colour,
 ) {
+    // The argument of `outlined` is the opacity of the fill.
     let paint = match kind {
         BarKind::Lease | BarKind::Minority => colour.outlined(0.45),
         BarKind::Promise => colour.outlined(0.18) + " stroke-dasharray=\"3 2\"",
@@ -45,12 +49,15 @@ pub(super) fn bar(
     );
 }
 
+/// Draws the mark of an event. If `fails` is true, the mark uses the colour of a violation.
 pub(super) fn mark(canvas: &mut Canvas, kind: MarkKind, at: Point, fails: bool) {
     let ink = if fails {
         Colour::VIOLATION
     } else {
         Colour::SERVER
     };
+    // A badge is a letter in a box. Its last two arguments are the colours of the box and the letter, and the radius of the
+    // corners.
     match kind {
         MarkKind::Read => canvas.badge(at, "R", (Colour::BACKGROUND, ink), 8),
         MarkKind::Write => canvas.badge(at, "W", (ink, Colour::BACKGROUND), 0),
@@ -71,6 +78,7 @@ pub(super) fn axis_break(canvas: &mut Canvas, (left, right): (f64, f64), top: f6
         Colour::SHADE,
         1.0,
     );
+    // The corners of the zigzag are 3 pixels apart, and alternate between 2.5 pixels above and below the axis.
     let corners = (0..).map(|it| {
         (
             left + 1.5 + 3.0 * f64::from(it),

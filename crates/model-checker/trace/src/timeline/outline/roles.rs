@@ -1,4 +1,7 @@
 //! The rows in which a role, such as that of the primary, passes from one server to another.
+//!
+//! These rows belong to the *outline*, the short form of a counterexample's timeline. A *role* is a variable of a whole service
+//! whose value is a server, such as `primary`.
 
 use fencepost_language::program::Type;
 use fencepost_language::program::initial_state::VariableOwner;
@@ -10,7 +13,8 @@ use crate::changes;
 const NONE: &str = "none";
 
 impl Outline<'_> {
-    /// A role is a shared variable that names a server. The first choice of one gets no row.
+    /// Adds a row such as "redis 2 becomes the primary" for each change of a role. A change from or to `none`, such as the first
+    /// choice of a server, does not get a row.
     pub(super) fn add_changes_of_role(&mut self) {
         let (trace, program) = (self.trace, self.program);
         for position in 0..trace.steps.len() {
