@@ -1,5 +1,8 @@
 //! A TCP connection to another process of a cluster, for the timely dataflow library. Timely panics if a connection fails, so this
 //! wrapper hides the failure from timely and records it in `Health` instead.
+//!
+//! Timely reads and writes the sockets on threads of its own. The *worker* is the thread of this process that runs the dataflow,
+//! and a *peer* is another process, identified by its index.
 
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpStream};
@@ -11,8 +14,11 @@ use timely::communication::allocator::zero_copy::stream::Stream;
 /// What the sockets of a process share.
 #[derive(Debug)]
 pub(crate) struct Health {
+    /// The first peer whose connection has failed or was closed.
     disconnected: OnceLock<usize>,
+    /// This is set when the worker thread has ended.
     worker_ended: OnceLock<()>,
+    /// This channel gets a message whenever timely has finished writing to a socket.
     on_flush: Sender<()>,
 }
 
@@ -56,6 +62,7 @@ impl Socket {
 
 impl Read for Socket {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        // Retry an interrupted read. The end of the stream and any other error mean that the peer is gone.
         loop {
             match self.stream.read(buffer) {
                 Ok(count @ 1..) => return Ok(count),
@@ -74,7 +81,8 @@ impl Write for Socket {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         if self.stream.write_all(bytes).is_err() {
             self.note_disconnected();
-            // Nothing may follow a part of a message.
+            // Only a part of the message may have been sent, so no further bytes may follow it. Timely is told that the write has
+            // succeeded.
             let _ = self.stream.shutdown(Shutdown::Write);
         }
         Ok(bytes.len())
@@ -94,6 +102,8 @@ impl Stream for Socket {
         self.stream.set_nonblocking(nonblocking)
     }
 
+    /// Timely calls this after its last write. The call is only reported to `on_flush`, and the connection stays open until the
+    /// `Dataflow` is dropped.
     fn shutdown(&self, _: Shutdown) -> io::Result<()> {
         let _ = self.health.on_flush.send(()); // The wait for this may have timed out.
         Ok(())

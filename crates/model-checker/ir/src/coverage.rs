@@ -1,4 +1,5 @@
-//! The line and branch coverage of a compiled program.
+//! Records which lines and branches of a model a search of its compiled form has executed. A line is identified by its routine
+//! (`CodeId`) and its index in that routine (`Pc`).
 
 use fencepost_language::program::{CodeId, Pc, Program};
 use fencepost_semantics::coverage_bits::{CoverageBits, EXECUTED, branch};
@@ -27,10 +28,12 @@ impl Coverage {
         (was(true), was(false))
     }
 
+    /// Records that a line was executed.
     pub(crate) fn line(&self, code: CodeId, pc: Pc) {
         self.0.set(code, pc, EXECUTED);
     }
 
+    /// Records that the condition of a branch had the result `taken`.
     pub(crate) fn side(&self, code: CodeId, pc: Pc, taken: bool) {
         self.0.set(code, pc, branch(taken));
     }

@@ -1,4 +1,9 @@
-//! The types of scalars, all of which are stored as integers.
+//! The types of the scalar values in a compiled model. Every scalar is stored as an integer, and its `Sort` says what the integer
+//! means.
+//!
+//! A *protected value* is data whose reads and writes are checked, and a *snapshot* is a copy of it in a variable. The search
+//! stores only whether a snapshot is still *current*. A *class* is a group of counters that can be compared with each other.
+//! *True time* is the time of a perfect clock, and a *tick* is its unit. The *monitors* are the code that checks the properties.
 
 use fencepost_language::program::{ClassId, ClientId, DataId, ServiceId};
 use fencepost_semantics::interpreter::observation::ObservedValue;
@@ -31,7 +36,7 @@ pub enum Sort {
 }
 
 impl Sort {
-    /// A value of this type, as the monitors receive it.
+    /// Converts a stored integer of this type to the form in which the monitors receive it.
     pub fn show(self, value: i32) -> ObservedValue {
         let byte = || u8::try_from(value).expect("the value is within its type");
         let word = || u16::try_from(value).expect("the value is within its type");

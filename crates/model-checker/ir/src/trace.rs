@@ -1,4 +1,9 @@
 //! [`Trace`]: a record of what one transition has done.
+//!
+//! A *transition* is one run of a *command* of the compiled model, and leads from one state to the next. At a *choice*, the
+//! command can continue in several ways, and each way gives another transition. The *monitors* are the code that checks the
+//! properties. The search stores a counter as its *rank*, which is its position among the counters of its *class*, the counters
+//! that it can be compared with.
 
 use fencepost_language::program::{ClassId, CodeId, Pc};
 use fencepost_semantics::interpreter::Choices;
@@ -10,15 +15,15 @@ use fencepost_semantics::interpreter::signal::Signal;
 /// and adds nothing to its [`Findings`](crate::Findings).
 #[derive(Debug, Default)]
 pub struct Trace {
-    /// The alternative that it took at each choice that had several.
+    /// The alternative that the transition took at each choice that had several alternatives.
     pub choices: Choices,
-    /// The source lines that it executed, in order.
+    /// The source lines that the transition executed, in order. Each is a routine and an index into its lines.
     pub lines: Vec<(CodeId, Pc)>,
     /// The result of each source branch.
     pub branches: Vec<(CodeId, Pc, bool)>,
-    /// What it reports to the monitors, in order.
+    /// What the transition reports to the monitors, in order.
     pub inputs: Vec<Input>,
-    /// The counter classes whose ranks it has made inexact.
+    /// The classes of counters whose ranks the transition has made inexact.
     pub lagged: Vec<ClassId>,
     /// The bounds at which any transition of the command was discarded.
     pub cutoffs: Cutoffs,
@@ -32,7 +37,7 @@ pub enum Input {
     Observation(Observation, bool),
 }
 
-/// The lengths of a trace's lists at a choice.
+/// The lengths of a trace's lists at a choice, in the order of the fields of `Trace`.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Mark([usize; 5]);
 
@@ -47,6 +52,7 @@ impl Trace {
         ])
     }
 
+    /// Discards everything that was recorded after the mark, so that the next alternative of the choice can be recorded.
     pub(super) fn return_to(&mut self, Mark([choices, lines, branches, inputs, lagged]): Mark) {
         self.choices.truncate(choices);
         self.lines.truncate(lines);

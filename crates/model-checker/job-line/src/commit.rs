@@ -1,11 +1,17 @@
-//! The step `commit`, which turns the earlier changes of the main database into one transaction at its own place.
+//! Gives the step `commit` its meaning. In a job such as `write a; call mail; write b; commit`, the earlier changes of the main
+//! database do not take effect at their own steps. They *wait*, and take effect as one transaction at the `commit`.
+//!
+//! A *step* is the part of a job between two semicolons, and has one or more *operations*. A *position* identifies one operation.
+//! A *change* is an operation that modifies a row, and the *record* is the deduplication record that `mark done` or `claim`
+//! stores.
 
 use crate::job::{Job, Position, Step};
 use crate::operation::Operation;
 use crate::problem::{Problem, problem};
 use crate::stores::with_stores;
 
-/// The jobs with their steps in the order of execution. Every analysis of what a job does uses this form.
+/// Returns the jobs with their steps in the order of execution: the operations of each waiting step are moved into its `commit`.
+/// Every analysis of what a job does uses this form.
 pub(crate) fn as_executed(jobs: &[Job]) -> Vec<Job> {
     let of_job = |job: Job| {
         let (mut steps, mut waiting) = (Vec::new(), Vec::new());
@@ -33,7 +39,7 @@ impl Step {
 }
 
 impl Job {
-    /// The index of the `commit` for which this step waits.
+    /// The index of the `commit` for which this step waits. Returns `None` if the step takes effect immediately.
     fn commit_of(&self, step: usize) -> Option<usize> {
         let waits = self.steps[step].has(|operation| {
             operation.uses_database() && (operation.is_change() || operation.sets_record())
@@ -45,6 +51,8 @@ impl Job {
 /// Rejects a `commit` that has nothing to commit, and a step whose reads would change because other steps wait for a `commit`.
 pub(crate) fn problem_at(job: &Job, position: Position) -> Option<Problem> {
     let operation = job.at(position);
+    // Whether an earlier operation still waits at this step. `None`, for an operation that does not wait, is less than any
+    // `Some`.
     let is_waiting = |other: &Position| job.commit_of(other.step) >= Some(position.step);
     let waiting = || job.before(position).filter(is_waiting);
     if *operation == Operation::Commit && waiting().next().is_none() {
@@ -53,6 +61,7 @@ pub(crate) fn problem_at(job: &Job, position: Position) -> Option<Problem> {
             "put `commit` after a step that changes the main database, or leave it out",
         );
     }
+    // A step that waits too keeps its order among the waiting steps, so the two problems below cannot affect it.
     if job.commit_of(position.step).is_some() {
         return None;
     }
@@ -67,6 +76,7 @@ pub(crate) fn problem_at(job: &Job, position: Position) -> Option<Problem> {
             ),
         );
     }
+    // Whether a waiting operation names this row, or comes after a read of it.
     let is_in_use = |row: &&String| {
         waiting().any(|other| {
             job.at(other).rows().any(|own| own == *row) || job.last_read(row, other).is_some()

@@ -1,4 +1,7 @@
-//! [`Place`]: where the rows of an operation are.
+//! [`Place`]: where the rows of an operation are stored, and whether all units of work share them.
+//!
+//! A *line* is the text of a job, such as `on message: write total in redis`. Its *trigger*, here `on message`, says what starts
+//! the job. A *unit of work* is one request, message or scheduled run.
 
 use std::fmt;
 
@@ -12,6 +15,7 @@ pub(crate) const DATABASE: &str = "database";
 pub struct Place {
     /// Present if each unit of work with this trigger has a row of its own.
     pub per: Option<Trigger>,
+    /// The name after `in`, if the line has that phrase.
     pub store: Option<String>,
 }
 

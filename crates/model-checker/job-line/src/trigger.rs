@@ -1,4 +1,5 @@
-//! [`Trigger`]: what starts a job.
+//! [`Trigger`]: what starts a job. It is the part before the colon in a line such as `on message: claim and increment total`. A
+//! *unit of work* is one request, message or scheduled run.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Trigger {

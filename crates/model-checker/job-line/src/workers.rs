@@ -1,4 +1,7 @@
 //! Computes how many concurrent workers a search needs to find the violations that can involve more than two workers.
+//!
+//! A *worker* is a process that runs one job for one request, message or scheduled run. A *key* is the name of a lock. A job
+//! *misses* another job's change if it acts on a row that it read before that change.
 
 use std::collections::BTreeMap;
 
@@ -16,6 +19,7 @@ const FOR_OLD_COPY: usize = 3;
 /// This is one worker for each lock key in the largest group of keys that can wait for each other. A shorter cycle in that group
 /// is not enough, because an outer lock may prevent the shorter cycle.
 pub(crate) fn for_deadlock(jobs: &[Job]) -> usize {
+    // Each edge leads from a key that a job holds to a key for which it waits in the meantime.
     let mut waits = Vec::new();
     for job in jobs {
         for (index, step) in job.steps.iter().enumerate() {
@@ -32,6 +36,7 @@ pub(crate) fn for_deadlock(jobs: &[Job]) -> usize {
 /// if a job can overwrite a row with stale data. Both cases count only the rows that a job reads but does not change. If the job
 /// changes the row itself, two of its own workers already compete for the row.
 pub(crate) fn for_decision(jobs: &[Job]) -> usize {
+    // Each edge in `misses` leads from a job that acts on a row to a job that changes the row.
     let (mut misses, mut for_copy) = (Vec::new(), 0);
     for (index, job) in jobs.iter().enumerate() {
         for position in job

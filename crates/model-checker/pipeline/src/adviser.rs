@@ -1,4 +1,8 @@
 //! [`Adviser`]: chooses the advice that the reports on one model will print, and when to search for it.
+//!
+//! *Advice* is what a report adds to the verdicts, such as a suggested fix or a table of the faults that break the model. Finding
+//! it takes further searches. A *variant* is a named set of settings in a model file, with expected results. A *configuration* is
+//! the model with one choice of settings, and has one `CheckResult`.
 
 use fencepost_check::advice::{fix, storage};
 use fencepost_check::{
@@ -8,13 +12,15 @@ use fencepost_check::{
 
 pub(crate) struct Adviser {
     pub options: Options,
+    /// Whether the command checks only this one model.
     pub is_only_model: bool,
-    /// The variant of `--compare`, until it is checked.
+    /// The plan for the variant that `--compare` names. It becomes `None` when that variant has been checked.
     pub compared: Option<CheckPlan>,
 }
 
 impl Adviser {
-    /// Adds the fixes of variants, because their report begins with a fix. The search for them is short.
+    /// Adds the advice that is needed before the verdicts are printed. This is only the fixes of variants, because their report
+    /// begins with a fix. The search for these fixes is short.
     pub(crate) fn before_verdicts(
         &self,
         decided: Vec<Decided>,
@@ -35,7 +41,7 @@ impl Adviser {
         checks
     }
 
-    /// Adds the rest of the advice.
+    /// Adds the rest of the advice, which is searched for after the verdicts are available.
     pub(crate) fn after_verdicts(
         &mut self,
         mut checks: Vec<CheckResult>,
@@ -65,6 +71,7 @@ impl Adviser {
     }
 }
 
+/// The verdicts of the checks, without their advice.
 fn decisions(checks: &[CheckResult]) -> Vec<&Decided> {
     checks.iter().map(|check| &**check).collect()
 }

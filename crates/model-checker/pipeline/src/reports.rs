@@ -1,4 +1,7 @@
-//! [`Reports`]: renders each format on request, so that it is safe to print.
+//! [`Reports`]: the results of all checks of a run, with a method that renders them in each output format.
+//!
+//! Every format is returned as `Sanitised` text, which is safe to print even if it quotes a model file. A *configuration* is a
+//! model, or a set of jobs, with one choice of settings.
 
 use std::error::Error;
 use std::path::Path;
@@ -9,22 +12,22 @@ use fencepost_output::sanitise::Sanitised;
 use fencepost_report::formats::{github, json, junit, markdown, text};
 use fencepost_report::{Invocation, ReportOptions, Results, html};
 
-/// Serialisation fails only through a bug.
+/// A rendered report. The error comes from serialisation, which fails only if there is a bug.
 type Rendered = Result<Sanitised, Box<dyn Error>>;
 
 /// The results of all checks.
 #[derive(Debug)]
 pub struct Reports {
-    /// One for each configuration of a model.
+    /// One result for each configuration of a model.
     pub checks: Vec<CheckResult>,
-    /// One for each configuration of jobs.
+    /// One result for each configuration of jobs.
     pub jobs: Vec<JobCheck>,
-    /// What was left out.
+    /// Notes for the user about what was left out of the run.
     pub notes: Vec<String>,
 }
 
 impl Reports {
-    /// The checks of both kinds.
+    /// The results of the models and of the jobs, in the form that the renderers take.
     pub fn results(&self) -> Results<'_> {
         Results {
             models: &self.checks,
@@ -44,7 +47,7 @@ impl Reports {
         Sanitised::plain(&text::report(self.results(), &options, verbose))
     }
 
-    /// One self-contained page.
+    /// The report as one self-contained HTML page.
     pub fn html(&self, invocation: &Invocation) -> Rendered {
         Ok(Sanitised::plain(&html::render(self.results(), invocation)?))
     }
@@ -69,7 +72,7 @@ impl Reports {
         Sanitised::plain(&markdown::report(self.results(), &options))
     }
 
-    /// Annotations for GitHub Actions, with paths from `base`.
+    /// Annotations for GitHub Actions, with file paths that are relative to `base`.
     pub fn github(&self, invocation: &Invocation, base: &Path) -> Sanitised {
         Sanitised::annotations(&github::report(self.results(), base, invocation))
     }

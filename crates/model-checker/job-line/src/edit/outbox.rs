@@ -1,4 +1,8 @@
-//! The transactional outbox: a job commits a call as a row, and a second job, the sender, makes the call.
+//! The edit that introduces a transactional outbox. Instead of making an external call, a job inserts a row in the transaction of
+//! its last change. A second job, the *sender*, makes the call later.
+//!
+//! An *edit* is a small modification of a job that the search for a fix tries. A *change* is an operation that modifies a row,
+//! and a *key* is the name of a lock.
 
 use super::{Edit, last_step};
 use crate::job::{Job, Position, Step};
@@ -6,7 +10,7 @@ use crate::operation::{Operation, is_per_unit};
 use crate::place::Place;
 use crate::trigger::Trigger;
 
-/// The jobs, and then a sender without steps for each job.
+/// Returns the jobs, followed by one sender without steps for each job. The function `add` expects this layout in `slots`.
 pub(super) fn with_empty_senders(jobs: &[Job]) -> Vec<Job> {
     let sender = Job {
         trigger: Trigger::ScheduleWithRetry,
@@ -15,8 +19,8 @@ pub(super) fn with_empty_senders(jobs: &[Job]) -> Vec<Job> {
     [jobs, &vec![sender; jobs.len()]].concat()
 }
 
-/// Moves one call to the sender of its job, in front of the calls that are already there. The outbox row joins the job's
-/// last change, so a call that depends on a read after that change cannot move.
+/// Moves the call at `position` in the job `index` to that job's sender, in front of the calls that are already there. The outbox
+/// row joins the job's last change, so a call that depends on a read after that change cannot move.
 pub(super) fn add(edit: Edit, slots: &mut [Job], index: usize, position: Position) {
     let name = free_name(slots);
     let (jobs, senders) = slots.split_at_mut(slots.len() / 2);
@@ -26,12 +30,14 @@ pub(super) fn add(edit: Edit, slots: &mut [Job], index: usize, position: Positio
     let Some(commit) = last_step(job, Operation::is_change) else {
         return;
     };
+    // `OutboxBeforeCall` applies only to a call before the last change, and `Outbox` only to the other calls.
     if !job.at(position).is_call()
         || (edit == Edit::OutboxBeforeCall) != (position.step < commit)
         || (commit + 1..position.step).any(|step| job.steps[step].has(Operation::is_read))
     {
         return;
     }
+    // For the job's first call that moves, create the sender's steps and the outbox row.
     if sender.steps.is_empty() {
         sender.steps = [Operation::SkipIfDone, Operation::MarkDone]
             .map(Step::of)
@@ -45,12 +51,14 @@ pub(super) fn add(edit: Edit, slots: &mut [Job], index: usize, position: Positio
     for lock in job.held_locks(position.step).into_iter().rev() {
         surround(sender, lock);
     }
+    // The call goes directly after the sender's `skip if done`.
     let test = last_step(sender, Operation::tests_record).unwrap_or_default();
     sender
         .steps
         .insert(test + 1, job.steps.remove(position.step));
 }
 
+/// The first of the names `outbox`, `outbox2` and so on that no job uses for a row.
 fn free_name(jobs: &[Job]) -> Option<String> {
     let rows = jobs.iter().flat_map(Job::operations);
     let rows = Vec::from_iter(rows.flat_map(Operation::rows));
@@ -58,7 +66,8 @@ fn free_name(jobs: &[Job]) -> Option<String> {
     (["outbox".to_owned()].into_iter().chain(numbered)).find(|name| !rows.contains(&name))
 }
 
-/// The sender waits for a key that has covered the call. It cannot take the key of a message or a request.
+/// Puts `lock` and `unlock` around the sender's steps, for a lock that the job held during the call. It does nothing if the
+/// sender already takes that lock, or if the lock is per message or per request, because the sender cannot take such a lock.
 fn surround(sender: &mut Job, lock: &Operation) {
     let key = lock.locked_key().unwrap_or_default().to_owned();
     if is_per_unit(&key)

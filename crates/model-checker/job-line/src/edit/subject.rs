@@ -1,8 +1,13 @@
-//! [`Subject`]: what an operation is about. It identifies the operation after edits have moved it or changed its phrases.
+//! [`Subject`]: what an operation of a job is about, such as the read of one row.
+//!
+//! The search for a fix tries *edits*, which move operations or change their options, such as `with key`. The index of an
+//! operation therefore does not identify it, but its subject stays the same. The *record* is the deduplication record that
+//! `skip if done` tests and `mark done` stores.
 
 use crate::job::{Job, Position};
 use crate::operation::Operation;
 
+/// The string is the name of the lock, of the row, or of the call's receiver.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Subject {
     Lock(String),
@@ -37,6 +42,7 @@ impl Subject {
         }
     }
 
+    /// The positions of the job's operations that have this subject, in order.
     fn positions<'a>(&'a self, job: &'a Job) -> impl Iterator<Item = Position> {
         job.positions().filter(move |position| {
             let operation = job.at(*position);
@@ -59,7 +65,8 @@ pub(super) struct Target {
 }
 
 impl Target {
-    /// The chosen operations of a job in their order, apart from `unlock`.
+    /// The targets of the operations for which `is_chosen` is true, in their order. An `unlock` does not have a subject, and is
+    /// left out.
     pub(super) fn all_of(job: &Job, is_chosen: impl Fn(&Operation) -> bool) -> Vec<Target> {
         let target = |position: Position| {
             let subject = Subject::all_of(job.at(position)).into_iter().next()?;
@@ -70,6 +77,7 @@ impl Target {
         chosen.filter_map(target).collect()
     }
 
+    /// The position of this operation in a job that may have been edited. Returns `None` if the job no longer has the operation.
     pub(super) fn find(&self, job: &Job) -> Option<Position> {
         self.subject.positions(job).nth(self.earlier)
     }

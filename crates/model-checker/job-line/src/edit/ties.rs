@@ -1,4 +1,8 @@
-//! Finds what an edit assumes to be in one database.
+//! Finds what a suggested fix assumes to be in one database.
+//!
+//! A fix consists of *edits* to the user's jobs. An edit can put several rows into one transaction, or under a lock in the
+//! database. That *ties* them together, and works only if they really are in the same database. A row is *unstated* if the user's
+//! jobs do not say which store it is in. A *group* is everything that one step uses in the main database.
 
 use indexmap::IndexSet;
 
@@ -14,11 +18,13 @@ pub enum Tied {
     UnstatedRow(String),
     /// A row that the jobs state to be in the main database, or an outbox.
     Row(String),
+    /// The deduplication record that `mark done` or `claim` stores.
     Record,
+    /// An advisory lock in the database.
     Lock,
 }
 
-/// The members of the groups that the edits have formed around an unstated row.
+/// Returns the members of each group that the edits have created or enlarged, and that ties an unstated row to something else.
 pub(super) fn added(original: &[Job], edited: &[Job]) -> IndexSet<Tied> {
     let places = places_of_rows(original);
     let of_row = |row: &String| match places.get(row) {
@@ -34,7 +40,7 @@ pub(super) fn added(original: &[Job], edited: &[Job]) -> IndexSet<Tied> {
     all.flatten().collect()
 }
 
-/// For each step of the main database, everything that it uses.
+/// The group of each step that uses the main database.
 fn groups(jobs: &[Job], of_row: &dyn Fn(&String) -> Tied) -> Vec<IndexSet<Tied>> {
     let mut groups = Vec::new();
     for job in as_executed(jobs) {

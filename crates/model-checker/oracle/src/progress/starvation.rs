@@ -1,4 +1,8 @@
-//! `starvation`, evaluated on a loop that repeats forever.
+//! Confirms `starvation`: a client asks for a lock forever, while only other clients get it.
+//!
+//! A `Cycle` is the loop at the end of a counterexample, which repeats forever, and a `Witness` is the evidence of the violation.
+//! A *party* is a pair of a client and its `rival`. The rival is a thread if several threads of the client compete for the lock,
+//! and is otherwise `None`. An *attempt* is open from a `want` until the party gets the lock, gives up or crashes.
 
 use fencepost_language::program::LockId;
 use fencepost_semantics::interpreter::signal::Signal;
@@ -8,7 +12,8 @@ use crate::rivals::Party;
 use crate::witness::{Starvation, Witness};
 
 impl Cycle<'_> {
-    /// A client keeps asking and never gets the lock, while others get it or a conflicting one.
+    /// Returns a witness if a party keeps asking and never gets the lock, while other parties get that lock or a conflicting
+    /// lock.
     pub(crate) fn starvation(&self) -> Option<Witness> {
         let mut pairs = self.locks().flat_map(|lock| {
             self.history
@@ -21,6 +26,7 @@ impl Cycle<'_> {
                 client,
                 rival,
                 lock,
+                // Each winner is a pair of a party and the lock that it gets. The witness names only the party's client.
                 winners: self
                     .winners(lock)
                     .filter(|it| it.0 != party)
@@ -32,6 +38,7 @@ impl Cycle<'_> {
                     .any(|at| self.grants.leases.is_free(lock, client, *at)),
                 polls: self.polls(party, lock),
             };
+            // With `fair_polling`, the model assumes that a party that polls eventually gets a lock that is free again and again.
             let is_assumed_to_win =
                 self.history.program.sharing.fair_polling && found.polls && found.is_ever_free;
             let starves = self.keeps_asking(party, lock)
@@ -41,7 +48,8 @@ impl Cycle<'_> {
         })
     }
 
-    /// Whether a client repeats `want`, or a thread with an open attempt is refused again and again.
+    /// Whether the party *polls* in the loop: it repeats `want`, or a call of its open attempt is rejected again and again. The
+    /// `false` in `Signal::Answered` means that a call did not get enough positive responses.
     fn polls(&self, party: Party, lock: LockId) -> bool {
         self.says_want(party, lock)
             || self.signals().any(|(at, signal)| {
