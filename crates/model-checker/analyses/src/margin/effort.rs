@@ -1,5 +1,11 @@
 //! The budgets of the searches that `margin` runs after its bisection. With a smaller budget, the report may miss a remedy or an
 //! explanation, but no verdict changes.
+//!
+//! The *bisection* is the binary search for the value of one setting, the *key*, at which the
+//! verdict changes. A *remedy* is a change of other settings that makes a violated configuration
+//! safe. An *inequality* is the condition on durations under which a counterexample is possible. A
+//! *zone* is what a search stores in place of a state if the model has real durations. The numbers
+//! are tuning choices.
 
 use super::trials::Effort;
 
@@ -21,7 +27,8 @@ pub(super) const FAULT: Effort = Effort {
     states: 7_000,
 };
 
-/// The margin of the data may take this many zones. It is a bisection like the first, and needs proofs.
+/// The number of zones for the second bisection, which considers only the properties about damaged
+/// data. Like the first bisection, it needs proofs.
 pub(super) const DATA_ZONES: usize = 300_000;
 
 /// The limit that replaces `DATA_ZONES` if a value is already proved safe for all properties, because the answer then adds less.

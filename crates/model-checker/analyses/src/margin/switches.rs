@@ -1,4 +1,8 @@
-//! The changes other than durations that may remove a violation: flags, choices and variants.
+//! Lists the *switches* that `margin` tries as remedies for a violation. A switch is a change that
+//! is not a duration: another value of a flag or of a choice between words.
+//!
+//! A *variant* is a named set of settings in the model file. The *key* is the setting whose value
+//! `margin` varies.
 
 use fencepost_language::resolve::declaration::{Constant, Parameter};
 use fencepost_loader::{Change, Expectation, Model, Variant, VariantKind};
@@ -9,10 +13,12 @@ use super::Plan;
 use super::inequality::PAUSE_KEY;
 
 impl Plan<'_> {
-    /// Lists of one or two settings, as `--set` takes them. If the file describes a real system, only its variants
-    /// show which parameters are options of that system.
+    /// Returns the switches, the shortest first. Each switch has one or two settings, as `--set`
+    /// takes them. If the file describes a real system, the switches come only from `variants`,
+    /// because only the variants show which parameters are options of that system.
     pub(super) fn switches(&self, model: &Model, variants: &[&Variant]) -> IndexSet<Vec<String>> {
         let mut all = IndexSet::new();
+        // Only the variants of a real system have a `kind`, such as `as-shipped`.
         if self.file.variants.iter().all(|it| it.kind.is_none()) {
             all.extend(
                 model
@@ -22,6 +28,7 @@ impl Plan<'_> {
                     .map(|it| vec![it]),
             );
         }
+        // A variant contributes the values that neither the file's defaults nor `model` have.
         let base = self.file.model(None, &[]);
         let known = base.iter().chain([model]).flat_map(|it| &it.parameters);
         let known = Vec::from_iter(known.filter_map(setting));
@@ -38,7 +45,8 @@ impl Plan<'_> {
         all
     }
 
-    /// Whether another variant has real durations and the same faults.
+    /// Whether another variant has real durations and the same faults. The variant must differ from
+    /// the checked configuration, and only in settings that a remedy may change.
     pub(super) fn is_comparable(&self, variant: &Variant) -> bool {
         let settings = |variant| self.file.settings(variant, self.overrides);
         let (Ok(own), Ok(other)) = (settings(self.variant), settings(Some(&variant.name))) else {
@@ -49,7 +57,8 @@ impl Plan<'_> {
         !changes.is_empty() && changes.iter().all(is_option)
     }
 
-    /// A variant that expects a proof against harm to the data under unlimited pauses, if the key is the pause.
+    /// If the key is the length of a pause, finds a variant that expects the data to be safe under
+    /// pauses of any length. Returns the variant and the property that it expects to be proved.
     pub(super) fn variant_for_any_pause(&self) -> Option<(&Variant, Property)> {
         let has_any_pause = |variant: &Variant| {
             let settings = self.file.settings(Some(&variant.name), &[]);
@@ -70,7 +79,7 @@ impl Plan<'_> {
     }
 }
 
-/// `None` unless the parameter is a flag or a choice.
+/// Returns `name=value`, or `None` unless the parameter is a flag or a choice.
 fn setting(parameter: &Parameter) -> Option<String> {
     match (&parameter.value, &parameter.one_of) {
         (Constant::YesNo(flag), _) => Some(format!("{}={flag}", parameter.name)),
@@ -79,6 +88,7 @@ fn setting(parameter: &Parameter) -> Option<String> {
     }
 }
 
+/// Returns `name=value` for each value of a flag or a choice other than its current value.
 fn other_values(parameter: &Parameter) -> Vec<String> {
     let name = &parameter.name;
     match &parameter.value {

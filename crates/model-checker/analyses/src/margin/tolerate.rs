@@ -1,4 +1,9 @@
-//! `--tolerate`: settings that make one value of the key safe.
+//! Implements `margin --tolerate`, which looks for settings that make one given value safe, for
+//! example a pause of 30 seconds.
+//!
+//! The *key* is the setting that `margin` varies, and the *target* is the value that the user wants
+//! the key to have. A *remedy* is a change of other settings with which the check of the target
+//! passes.
 
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_search::Hints;
@@ -36,12 +41,15 @@ impl Margin<'_> {
         let (plan, value) = (&self.plan, target.value);
         let mut search = |plan: CheckPlan| search(plan.metered(&self.meter, None));
         let unchanged = search(target.check.refuting(Hints::default()))?;
+        // If a timing inequality explains the violation, the values at which its two sides become
+        // equal are the likely remedies.
         let likely = match (&self.reason, super::first_failure(&unchanged)) {
             (Some(Reason::Timing(it)), Some(_)) => {
                 it.with_value(&plan.tunable.key, value).thresholds()
             }
             _ => Vec::new(),
         };
+        // The second argument is a limit on states, which `--tolerate` does not have.
         let mut search = |plan, _| search(plan);
         let remedies = plan.remedies(
             &unchanged,

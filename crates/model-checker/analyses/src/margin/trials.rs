@@ -1,4 +1,10 @@
-//! [`Trials`]: checks changed configurations. Counts bound the effort, so results are deterministic.
+//! [`Trials`] checks changed configurations for `margin`, within a budget that is called the
+//! *effort*.
+//!
+//! The effort counts checks and states instead of time, so the results are deterministic. A
+//! *question* is one thing that `margin` wants to find out, such as whether one kind of remedy
+//! works. Each question gets the whole effort. A *zone* takes the place of a state in a model with
+//! real durations.
 
 use std::sync::Arc;
 
@@ -19,6 +25,7 @@ pub(super) type Searcher<'a, E> = dyn FnMut(CheckPlan, usize) -> Result<CheckRes
 pub(super) struct Trials<'a, E> {
     searcher: &'a mut Searcher<'a, E>,
     effort: Effort,
+    /// What remains of `effort` for the current question.
     left: Effort,
     /// Whether a limit of the command has stopped a check.
     is_stopped: bool,
@@ -42,8 +49,9 @@ impl<'a, E> Trials<'a, E> {
         self.left = self.effort;
     }
 
-    /// A check for which one violation is answer enough. A large search tries the sketch first.
-    /// `None` if the effort is used up.
+    /// Runs a check that may stop at its first violation. A large search first tries the `sketch`,
+    /// which is the order of events of an earlier counterexample. Returns `None` if the effort is
+    /// used up.
     pub(super) fn refute(
         &mut self,
         plan: CheckPlan,
@@ -62,6 +70,8 @@ impl<'a, E> Trials<'a, E> {
         self.left.states = self.left.states.saturating_sub(check.statistics().states);
         if let Some(limit) = check.cut_off() {
             (self.is_incomplete, self.left.states) = (true, 0);
+            // A limit on states ends only this question. Any other limit ends all later questions
+            // too.
             self.is_stopped = !matches!(limit, Limit::States(_));
         }
         Ok(Some(check))

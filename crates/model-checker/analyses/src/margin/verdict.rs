@@ -1,4 +1,9 @@
-//! The result at one value: a [`Probe`] steers the search, and a [`Verdict`] is what reports may claim.
+//! Classifies the result of the check at one value of the setting that `margin` varies. A [`Probe`]
+//! tells the binary search in which direction to go on, and a [`Verdict`] is what reports may
+//! claim.
+//!
+//! A proof is *vacuous* if the situation that its property is about never arises. A vacuous proof
+//! counts as passed for the search, but reports do not call the value safe.
 
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 
@@ -17,7 +22,7 @@ pub(super) enum Probe {
 pub(super) enum Verdict {
     /// A check that passes covers the value.
     Safe,
-    /// A required property has only a vacuous proof, or none applies.
+    /// A required property has only a vacuous proof, or no property applies.
     Vacuous,
     Violated,
     Unknown,
@@ -41,6 +46,8 @@ impl Probe {
 
 impl Verdict {
     pub(super) fn of(check: &CheckResult) -> Verdict {
+        // A gap is a property that keeps the check from passing although it is not violated. The
+        // model must also be complete, and its table of faults must pass.
         let has_only_vacuous_gaps = || {
             let mut gaps = check
                 .properties()

@@ -1,4 +1,7 @@
 //! [`Body`]: what a section prints, and what its results say about the guide's claims.
+//!
+//! The study guide is the essay about leases and fencing tokens whose claims `fencepost study`
+//! checks.
 
 /// A computed section.
 pub struct Body {
@@ -22,10 +25,12 @@ impl Body {
         }
     }
 
+    /// Adds a claim of the guide. `holds` says whether the section's results confirm it.
     pub(super) fn claim(self, text: &str, holds: bool) -> Body {
         self.claim_or(text, holds, "see the section's results")
     }
 
+    /// Adds a claim, with the `correction` that the summary prints if the claim does not hold.
     pub(super) fn claim_or(mut self, text: &str, holds: bool, correction: &str) -> Body {
         self.claims.push(Claim {
             text: text.to_owned(),

@@ -1,4 +1,7 @@
 //! Study guide 6.1: the baseline run, in which a paused client overwrites a newer holder's write.
+//!
+//! The study guide is the essay about leases and fencing tokens whose claims `fencepost study`
+//! checks. This section replays one fixed execution without fencing, and does not search.
 
 use fencepost_report::ReportOptions;
 use fencepost_semantics::property::Property;
@@ -20,6 +23,7 @@ pub(super) fn render(options: &ReportOptions) -> Result<Body, StudyError> {
     );
     let text = format!(
         "{}\n{}\n{}",
+        // `true` adds the legend to the timeline.
         timeline_of(&execution, options.color, true),
         paragraph(&story),
         paragraph(&commentary)

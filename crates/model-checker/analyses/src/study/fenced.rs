@@ -1,4 +1,8 @@
 //! Study guide 6.3: compares the baseline run with and without fencing, event by event.
+//!
+//! In the *baseline run*, client A acquires the lock and pauses, client B gets the lock and writes,
+//! and A then writes too late. With *fencing*, the storage rejects a write whose token is lower
+//! than a token that it has already seen.
 
 use fencepost_report::ReportOptions;
 use fencepost_schedule::Execution;
@@ -9,6 +13,7 @@ use super::body::Body;
 use super::experiment::{A, Experiment};
 use super::table::{paragraph, timeline_of};
 
+/// Describes each event of an execution in one line.
 #[must_use]
 pub(super) fn log(execution: &Execution) -> Vec<String> {
     let steps = execution.trace.steps.iter().enumerate();
@@ -20,6 +25,7 @@ pub(super) fn log(execution: &Execution) -> Vec<String> {
         .collect()
 }
 
+/// The positions at which two logs differ.
 pub(super) fn differences(one: &[String], other: &[String]) -> Vec<usize> {
     let longest = one.len().max(other.len());
     (0..longest)
@@ -48,6 +54,7 @@ pub(super) fn render(options: &ReportOptions) -> Result<Body, StudyError> {
     }
     text += "\n";
     text += &paragraph(&commentary(&unfenced, &fenced));
+    // `wrote_at` returns the tick of the client's first write, and whether it was accepted.
     let is_refused = matches!(fenced.wrote_at(A), Some((_, false)));
     Ok(Body::new(text).claim(
         "Fencing rejects that write, and changes nothing else",

@@ -1,4 +1,8 @@
 //! Study guide 5.2, 7.5 and 8: the failures of the lock service itself, which the guide names but does not run.
+//!
+//! Each section searches several variants of a built-in model and prints a table of their verdicts.
+//! A *variant* is a named set of settings, and is given here as a pair of its label in the table
+//! and its name. `broken` is the variant whose counterexample the section explains.
 
 use fencepost_check::Search;
 use fencepost_semantics::property::Property::{
@@ -10,6 +14,7 @@ use super::body::Body;
 use super::search::{SearchOptions, cause, violates};
 use super::table::paragraph;
 
+/// Section 5.2: tokens that come from a separate counter on each server.
 pub(super) fn counters(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
     let introduction = "Three servers each count their own grants. A client's token is the highest count that it \
          gets, and the store compares tokens. These are the results of searching every execution, \
@@ -29,6 +34,7 @@ pub(super) fn counters(searches: &SearchOptions<'_>) -> Result<Body, StudyError>
     ))
 }
 
+/// Section 7.5: servers whose clocks run fast or jump.
 pub(super) fn clocks(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
     let introduction = "The guide's clocks are perfect. With other clocks, the lock itself can fail, even if no \
          client pauses. These are the results of searching every execution of Redlock on three \
@@ -56,6 +62,7 @@ pub(super) fn clocks(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
     ))
 }
 
+/// Section 8: a server that forgets its leases in a restart.
 pub(super) fn restarts(searches: &SearchOptions<'_>) -> Result<Body, StudyError> {
     let introduction = "The guide's servers never forget a lease. These are the results of searching every \
          execution of Redlock on three servers, with one restart and no pause:";

@@ -1,4 +1,7 @@
 //! Runs the study guide's exhaustive searches on built-in models, under shared limits.
+//!
+//! The study guide is the essay about leases and fencing tokens whose claims `fencepost study`
+//! checks.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -85,7 +88,8 @@ impl<'a> SearchOptions<'a> {
         self.found.get()
     }
 
-    /// Runs one search. In a successful result, every asked property is either proved or violated.
+    /// Runs one search for the `asked` properties. In a successful result, each of them is either
+    /// proved or violated.
     pub(super) fn search(&self, query: &Query, asked: &[Property]) -> Result<Search, StudyError> {
         let mut limits = self.limits.clone();
         limits.spent.states = self.found.get();
@@ -111,6 +115,7 @@ impl<'a> SearchOptions<'a> {
         Ok(search)
     }
 
+    /// Runs one search, and returns the word that a table shows for each `asked` property.
     pub(super) fn verdicts(
         &self,
         query: &Query,
@@ -119,7 +124,8 @@ impl<'a> SearchOptions<'a> {
         Ok(labels(&self.search(query, asked)?, asked))
     }
 
-    /// Searches variants of a model, each given with the label of its row. Returns a table of the verdicts, and the searches.
+    /// Searches variants of a model. Each variant is given as the label of its row and its name,
+    /// and `title` is the heading of the labels. Returns a table of the verdicts, and the searches.
     pub(super) fn compare<const N: usize>(
         &self,
         model: &'static str,

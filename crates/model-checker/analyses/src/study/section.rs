@@ -1,4 +1,8 @@
 //! The table of study-guide sections: numbers, titles and dispatch to their renderers.
+//!
+//! The study guide is the essay about leases and fencing tokens whose claims `fencepost study`
+//! checks. A section either replays fixed executions, which are called *schedules*, or searches all
+//! executions of a model.
 
 use std::fmt;
 
@@ -94,7 +98,7 @@ impl GuideSection {
     /// The section with this number.
     ///
     /// # Errors
-    /// If there is none.
+    /// If no section has this number.
     pub fn find(number: &str) -> Result<&'static GuideSection, UnknownSection> {
         let found = Self::ALL
             .iter()
@@ -125,6 +129,7 @@ impl GuideSection {
     ) -> Result<Body, StudyError> {
         let states_before = searches.states();
         let mut body = (self.render)(options, searches)?;
+        // The count of states grows only if this section has run a search.
         if searches.states() > states_before {
             body.text += "\nAs in the guide, these searches assume that each running client takes exactly \
                  one step per tick.\n";
@@ -137,7 +142,7 @@ impl GuideSection {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnknownSection {
     asked: String,
-    /// Numbers and titles.
+    /// The number and the title of each section that exists.
     known: Vec<(&'static str, &'static str)>,
 }
 

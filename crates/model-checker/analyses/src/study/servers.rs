@@ -1,4 +1,8 @@
 //! Study guide 6.4: repeats the baseline run with 1 to 51 lock servers.
+//!
+//! In the *baseline run*, client A acquires the lock and pauses, client B gets the lock and writes,
+//! and A then writes too late. The section shows that the number of servers does not change this
+//! outcome.
 
 use fencepost_schedule::Execution;
 use fencepost_semantics::property::Property;
@@ -8,7 +12,8 @@ use super::body::Body;
 use super::experiment::{A, B, Experiment};
 use super::table::{lease_of, paragraph, table, write_of, yes};
 
-/// The numbers of lock servers that are tried: those of the catalogue's `server-counts`.
+/// The numbers of lock servers that are tried. The built-in model `server-counts` has the same
+/// numbers.
 pub(super) const COUNTS: [u8; 6] = [1, 2, 3, 5, 9, 51];
 
 pub(super) fn run(servers: u8) -> Result<Execution, StudyError> {
@@ -51,6 +56,7 @@ pub(super) fn render() -> Result<Body, StudyError> {
     Ok(Body::new(text).claim("More lock servers do not help", same))
 }
 
+/// The cells of a row after the number of servers and the quorum. They should be equal in all runs.
 fn outcome(execution: &Execution) -> Vec<String> {
     vec![
         lease_of(execution, A),

@@ -1,4 +1,9 @@
 //! Study guide 7.3: compares `<` and `<=` as the test that rejects a token.
+//!
+//! The storage compares the fencing token of a write with `bar`, the highest token that it has
+//! seen. `Fencing::On` rejects a token below `bar`, and `Fencing::Strict` also rejects an equal
+//! token. A *false rejection* is the rejection of a write from the client that really holds the
+//! lock.
 
 use fencepost_loader::Fencing;
 use fencepost_schedule::Execution;
@@ -9,13 +14,14 @@ use super::body::Body;
 use super::experiment::{A, Experiment};
 use super::table::{paragraph, table, yes};
 
+/// The guide's run, in which A pauses and then writes after B has written.
 pub(super) fn late_write(rule: Fencing) -> Result<Execution, StudyError> {
     Experiment::guide()?
         .with("resource.fencing", rule.name())
         .run()
 }
 
-/// A alone, never paused, writing twice under one lease.
+/// A run in which A is the only client, is never paused, and writes twice under one lease.
 pub(super) fn two_writes(rule: Fencing) -> Result<Execution, StudyError> {
     Experiment::guide()?
         .without_b()

@@ -1,4 +1,7 @@
 //! [`Summary`]: the closing table of the guide's claims.
+//!
+//! The study guide is the essay about leases and fencing tokens whose claims `fencepost study`
+//! checks. The table says of each claim whether the computed results confirm it.
 
 use std::collections::BTreeMap;
 

@@ -7,7 +7,7 @@ use fencepost_report::ReportOptions;
 use fencepost_schedule::Execution;
 use fencepost_trace::timeline;
 
-/// With an empty line below it.
+/// Formats a heading, with an empty line below it.
 pub(super) fn heading(title: &str, options: &ReportOptions) -> String {
     let paint = Paint {
         color: options.color,
@@ -15,7 +15,7 @@ pub(super) fn heading(title: &str, options: &ReportOptions) -> String {
     format!("{}\n\n", paint.strong(&ruled(title)))
 }
 
-/// Numeric columns are right-aligned.
+/// Formats a table with a line of dashes below its titles. Numeric columns are right-aligned.
 pub(super) fn table(titles: &[&str], rows: Vec<Vec<String>>) -> String {
     let mut lines = vec![String::new(); rows.len() + 2];
     for (column, title) in titles.iter().enumerate() {
@@ -44,6 +44,7 @@ fn is_number(cell: &str) -> bool {
     cell == NONE || cell.parse::<u64>().is_ok()
 }
 
+/// The text of a cell that does not have a value.
 pub(super) const NONE: &str = "-";
 
 pub(super) fn or_none(number: Option<u64>) -> String {
@@ -58,6 +59,7 @@ pub(super) fn paragraph(text: &str) -> String {
     format!("{}\n", wrapped(text, "", ""))
 }
 
+/// The cell for a client's first write: its tick, and whether the storage rejected it.
 pub(super) fn write_of(execution: &Execution, client: ClientId) -> String {
     match execution.wrote_at(client) {
         Some((tick, true)) => tick.to_string(),
@@ -66,6 +68,7 @@ pub(super) fn write_of(execution: &Execution, client: ClientId) -> String {
     }
 }
 
+/// The cell for a client's lease, as a half-open interval of ticks.
 pub(super) fn lease_of(execution: &Execution, client: ClientId) -> String {
     execution
         .lease(client)

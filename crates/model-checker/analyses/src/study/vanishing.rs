@@ -1,4 +1,8 @@
 //! Study guide 6.6: stale writes vanish with fencing, and are merely hidden without contention.
+//!
+//! A *stale write* replaces the write of a later holder of the lock. The section uses the grid of
+//! section 6.5, which has one run, or *cell*, for each combination of pause length and lease
+//! length.
 
 use fencepost_loader::Fencing;
 use fencepost_report::ReportOptions;
@@ -11,8 +15,11 @@ use super::experiment::Experiment;
 use super::grid::{self, Outcome, count};
 use super::table::{paragraph, timeline_of};
 
+/// The tick at which B arrives in the run without contention, long after A has finished.
 const LATE: u64 = 100;
 
+/// The guide's run without contention: A still writes after its lease has expired, but B has not
+/// arrived yet.
 pub(super) fn idle() -> Result<Execution, StudyError> {
     Experiment::guide()?.b_arrives(LATE).run()
 }

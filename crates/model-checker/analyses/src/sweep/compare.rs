@@ -1,4 +1,8 @@
 //! Compares the predictions of `--formula` with the verdicts of a sweep.
+//!
+//! A *sweep* checks a model for every combination of the values of one or two settings. Each
+//! setting is an *axis*, and each combination is a *cell*. The user's formula is a condition on the
+//! axes that should be true in exactly the cells that have a violation.
 
 use fencepost_document::SpecError;
 use fencepost_semantics::property::CheckSet;
@@ -11,6 +15,7 @@ use super::{Formula, Grid, Plan, series};
 pub struct Prediction {
     formula: String,
     properties: CheckSet,
+    /// Whether the formula predicts a violation, for each cell in the order of the grid.
     truths: Vec<bool>,
 }
 

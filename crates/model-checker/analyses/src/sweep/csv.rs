@@ -1,4 +1,7 @@
 //! CSV output of a sweep, one row per cell. `docs/reference/sweep.md` describes the columns.
+//!
+//! A *sweep* checks a model for every combination of the values of one or two settings. Each
+//! setting is an *axis*, and each combination is a *cell*.
 
 use super::{Axis, Grid, series};
 

@@ -1,4 +1,6 @@
 //! Lists the numeric settings that no axis varies, for the subtitle of a sweep's image.
+//!
+//! An *axis* is a setting whose values the sweep tries one after another.
 
 use fencepost_language::settings::Quantity;
 use fencepost_loader::Model;

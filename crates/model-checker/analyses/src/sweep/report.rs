@@ -1,4 +1,8 @@
 //! The text report and exit status of a sweep.
+//!
+//! A *sweep* checks a model for every combination of the values of one or two settings. Each
+//! setting is an *axis*, and each combination is a *cell*. The optional *formula* is the user's
+//! prediction of the cells that have a violation.
 
 use std::fmt::Write as _;
 
@@ -14,7 +18,7 @@ use super::{Comparison, Grid, sentences};
 pub struct SweepReport {
     /// The verdicts.
     pub grid: Grid,
-    /// Where a formula differs from it, if there was one.
+    /// Where the formula differs from the verdicts, if the user gave a formula.
     pub comparison: Option<Comparison>,
 }
 
@@ -67,6 +71,7 @@ pub fn report(result: &SweepReport, color: bool) -> String {
 fn search_summary(grid: &Grid) -> String {
     let states: usize = grid.cells().iter().map(|cell| cell.states).sum();
     let cells = sentences::cells(grid.cells().len());
+    // A cell without states was never searched.
     let missing = grid.cells().iter().filter(|cell| cell.states == 0).count();
     let limit = grid.cut_off();
     let by = match limit {

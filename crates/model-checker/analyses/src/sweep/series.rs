@@ -1,4 +1,9 @@
 //! The verdicts on one property, built-in or not, in all cells of a sweep.
+//!
+//! A *sweep* checks a model for every combination of the values of one or two settings. Each
+//! setting is an *axis*, and each combination is a *cell*. Most properties describe something that
+//! must not happen. A *note* describes a situation that is only reported if it is reached, and a
+//! *goal* describes a situation that must be reachable.
 
 use std::collections::BTreeSet;
 
@@ -18,10 +23,12 @@ pub(super) struct Series {
 }
 
 impl Series {
-    /// Takes the words for the verdicts of the searches.
+    /// `words` has the search's verdict for each cell, such as "proved". The verdicts are
+    /// translated into the words that reports use for this kind of property.
     pub(super) fn new(property: PropertyInfo, words: impl Iterator<Item = &'static str>) -> Series {
         Series {
             id: property.id,
+            // A goal fails if the search proves that its situation never happens.
             failure: property.word(if property.is_goal() {
                 "proved"
             } else {
@@ -38,7 +45,8 @@ impl Series {
         (word != UNKNOWN).then(|| word.starts_with(self.failure))
     }
 
-    /// [`Series::fails`], unless the verdict would not affect a `check` of the cell.
+    /// Works like [`Series::fails`], but returns `Some(false)` if the verdict would not affect a
+    /// `check` of the cell.
     pub(super) fn counts(&self, cell: usize) -> Option<bool> {
         if self.excused.contains(&cell) {
             Some(false)
@@ -48,7 +56,8 @@ impl Series {
     }
 }
 
-/// Three-valued disjunction.
+/// A logical "or" in which `None` means unknown. The result is true if any value is true, and
+/// otherwise unknown if any value is unknown.
 pub(super) fn any(values: impl Iterator<Item = Option<bool>>) -> Option<bool> {
     let mut result = Some(false);
     for value in values {

@@ -1,9 +1,14 @@
 //! Chooses the axis values to label, so that labels do not overlap.
+//!
+//! In this file, a *tick* is a labelled mark on the axis of a chart, and not the model's unit of
+//! time.
 
 /// An index on the axis and its value.
 pub(super) type Tick = (usize, u16);
 
-/// Prefers round values, plus the first value if it fits. `fits` tests whether two labels can be adjacent.
+/// Picks the values to label. It prefers the multiples of the smallest round number whose labels
+/// fit, and otherwise takes every n-th value. The first value is added if it fits. `fits` tests
+/// whether two labels can be adjacent.
 pub(super) fn pick(values: &[u16], fits: impl Fn(Tick, Tick) -> bool) -> Vec<Tick> {
     let ticks = || (0..).zip(values.iter().copied());
     let apart = |picked: &[Tick]| {
@@ -31,6 +36,7 @@ pub(super) fn pick(values: &[u16], fits: impl Fn(Tick, Tick) -> bool) -> Vec<Tic
     picked
 }
 
+/// The distances between labelled values that are tried, the smallest first.
 const ROUND: [u16; 13] = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000];
 
 #[cfg(test)]

@@ -1,4 +1,8 @@
-//! The unit in which an axis of durations or fractions counts. Grids and formulas see only the 16-bit counts.
+//! Chooses the unit for an axis of a sweep whose values are durations or fractions.
+//!
+//! An *axis* is a setting that the sweep varies. The grid of results and the user's formula see
+//! each value only as a 16-bit count of the unit. For example, `1500ms` is the count 1500 in the
+//! unit `ms`.
 
 use fencepost_document::duration;
 use fencepost_document::fraction::Fraction;
@@ -29,7 +33,8 @@ impl Dimension {
         }
     }
 
-    /// In order of preference.
+    /// The name and the size of each unit, in order of preference. A size is in nanoseconds or in
+    /// parts per million.
     fn units(self) -> &'static [(&'static str, i64)] {
         match self {
             Dimension::Time => &[
@@ -55,7 +60,7 @@ pub(super) struct Unit {
 }
 
 impl Unit {
-    /// The preferred unit that can count all these values.
+    /// Returns the first unit of which every value is a whole multiple that fits in 16 bits.
     pub(super) fn common(dimension: Dimension, values: &[i64]) -> Option<Unit> {
         let counts = |size: i64| {
             values
@@ -75,6 +80,7 @@ impl Unit {
         u16::try_from(value / self.size).expect("the unit fits")
     }
 
+    /// Converts a count back to nanoseconds or parts per million.
     pub(super) fn times(self, count: u16) -> i64 {
         self.size * i64::from(count)
     }

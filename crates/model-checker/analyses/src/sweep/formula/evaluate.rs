@@ -1,4 +1,7 @@
 //! Evaluates a sweep formula for one cell, with checked 64-bit arithmetic.
+//!
+//! The formula is the condition that the user gives with `--formula`. Its variables are the
+//! settings that the sweep varies, the *axes*, and a *cell* has one value for each axis.
 
 use std::ops::Range;
 
@@ -11,7 +14,9 @@ pub(super) struct EvalError {
     pub span: Range<usize>,
 }
 
-/// The value of a checked expression in the cell with these `values`. A condition is 0 or 1.
+/// Returns the value of an expression in the cell with these `values`. The expression's names and
+/// types must already have been checked. `axes` gives the index in `values` for each name. A
+/// condition is 0 or 1.
 pub(super) fn value(expr: &Expr, axes: &Positions, values: &[u16]) -> Result<i64, EvalError> {
     let inner = |expr| value(expr, axes, values);
     let error = |what| EvalError {
@@ -52,6 +57,7 @@ pub(super) fn value(expr: &Expr, axes: &Positions, values: &[u16]) -> Result<i64
     number.ok_or_else(|| error("a number does not fit in 64 bits"))
 }
 
+/// Divides and rounds down, whereas `/` rounds towards zero.
 fn floor_division(left: i64, right: i64) -> Option<i64> {
     let quotient = left.checked_div(right)?;
     let is_too_high = left % right != 0 && (left < 0) != (right < 0);

@@ -1,4 +1,7 @@
 //! The syntax tree of a sweep formula.
+//!
+//! The formula is the condition that the user gives with `sweep --formula` to predict which
+//! settings lead to a violation.
 
 use std::cmp::Ordering;
 use std::ops::Range;
@@ -15,7 +18,7 @@ pub(super) enum ExprKind {
     Name(String),
     Negative(Box<Expr>),
     Arithmetic(Box<Expr>, Arithmetic, Box<Expr>),
-    /// Has at least one operand.
+    /// A call of `min` or `max`, which has at least one operand.
     Extreme(Extreme, Vec<Expr>),
     Comparison(Box<Expr>, Comparison, Box<Expr>),
     Not(Box<Expr>),

@@ -1,4 +1,8 @@
 //! The markers that distinguish cell kinds in a sweep image without colour.
+//!
+//! A *cell* is one combination of the swept settings, and its *kind* says which violation was found
+//! there. A cross marks a stale overwrite, a circle a lost update, a triangle any other violation,
+//! and a slash an unknown result.
 
 use plotters::backend::DrawingBackend;
 use plotters::coord::Shift;

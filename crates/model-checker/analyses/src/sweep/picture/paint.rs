@@ -20,7 +20,8 @@ pub(super) const INK: RGBColor = RGBColor(0, 0, 0);
 pub(super) const TITLE: i32 = 21;
 pub(super) const BODY: i32 = 16;
 
-/// From the Okabe-Ito palette; the colours differ in lightness too.
+/// The colour of a cell with this kind of result. The colours are from the Okabe-Ito palette for
+/// colour-blind readers, and differ in lightness too.
 pub(super) fn background(kind: Kind) -> RGBColor {
     match kind {
         Kind::Clean => RGBColor(240, 240, 236),
@@ -39,11 +40,11 @@ pub(super) fn register_font() -> Result<(), PictureError> {
 /// How text is positioned relative to its anchor point.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Anchor {
-    /// The point is at its left, half-way up.
+    /// The point is at the left edge of the text, half-way up.
     Left,
-    /// The point is at its right, half-way up.
+    /// The point is at the right edge of the text, half-way up.
     Right,
-    /// The point is above it.
+    /// The text is centred below the point.
     Below,
     /// Rotated to read upwards, and centred on the point.
     Upwards,
