@@ -108,8 +108,10 @@ macro_rules! paths {
     };
 }
 
+/// The name and source text of every built-in model.
 const ENTRIES: &[(&str, &str)] = catalogue!(texts);
 
+/// The path of every built-in model in the repository, in the order of `ENTRIES`.
 const PATHS: &[&str] = catalogue!(paths);
 
 macro_rules! schedules {
@@ -118,7 +120,8 @@ macro_rules! schedules {
     };
 }
 
-/// The name and source text of every built-in schedule, in reading order.
+/// The name and source text of every built-in schedule, in reading order. A schedule is one fixed
+/// execution of a model, which `fencepost run` replays.
 pub const SCHEDULES: &[(&str, &str)] = schedules![
     "study-guide",
     "kleppmann-2016",
@@ -175,6 +178,7 @@ pub fn suggestion(word: &str) -> Option<Help> {
     /// A shorter word occurs in many names by chance, so it must match a whole part of a name, as `s3` does.
     const MIN_LETTERS: usize = 3;
     let (names, lower) = (ENTRIES.iter().map(|(name, _)| *name), word.to_lowercase());
+    // Each pair is a word that a user may type, and the model to suggest for it.
     let other_names = [
         ("curator", "zookeeper"),
         ("redis-sentinel", "redis-failover"),
