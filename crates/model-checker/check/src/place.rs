@@ -1,4 +1,7 @@
 //! Names a place in the code of a model.
+//!
+//! A *short form* is a model file that has settings instead of code. Its code is generated, so a
+//! line of that code does not exist in the user's file.
 
 use fencepost_language::program::{CodeId, Pc};
 use fencepost_language::syntax::ast::Span;
@@ -6,7 +9,8 @@ use fencepost_loader::origin::line_number;
 use fencepost_loader::{Model, Source};
 use fencepost_trace::escape::printable;
 
-/// "file:line", or the line in the output of the command that expands a short form.
+/// Returns "file:line". For a short form, returns the line in the output of the command that
+/// expands the short form into code.
 pub fn place(source: &Source, span: &Span) -> String {
     if source.is_expansion() {
         return printable(&format!("line {}", line_number(source, span)));
@@ -15,7 +19,8 @@ pub fn place(source: &Source, span: &Span) -> String {
     format!("{}:{line}", printable(source.origin()))
 }
 
-/// The location and the text of the source line of an instruction.
+/// Returns the location of an instruction and the text of its source line, without a comment. `pc`
+/// is the index of the instruction in `code`.
 pub fn source_line(model: &Model, code: CodeId, pc: Pc) -> (String, String) {
     let code = &model.program.codes[code];
     let Some(source) = model.sources.get(usize::from(code.source)) else {

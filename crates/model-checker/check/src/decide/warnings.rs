@@ -6,14 +6,15 @@ use crate::verdict::searched::PropertyResult;
 /// Something that needs attention, and fails a check only if its plan denies warnings.
 #[derive(Clone, Copy, Debug)]
 pub enum Warning<'a> {
-    /// About the parameters of the model, or an option.
+    /// A warning about the parameters of the model, or about an option.
     Code(&'a fencepost_loader::Warning),
-    /// A `false-rejection` that needs no rival and no fault.
+    /// A `false-rejection` that happens without a competing client and without a fault. This means
+    /// that the storage rejects a write of the client that holds the lock.
     LoneRefusal(&'a PropertyResult),
 }
 
 impl<'a> Warning<'a> {
-    /// The verdict that it is about.
+    /// The result of the property that the warning is about, if there is such a property.
     pub fn row(self) -> Option<&'a PropertyResult> {
         match self {
             Warning::Code(_) => None,

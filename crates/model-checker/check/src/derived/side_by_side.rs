@@ -1,4 +1,8 @@
 //! Runs independent derived checks on the available threads.
+//!
+//! A *derived check* checks a changed version of the user's model, for example with a fix or with
+//! one more fault. The session *remembers* their results so that later checks can reuse them. A
+//! *meter* counts the work of searches.
 
 use std::sync::{Mutex, PoisonError};
 
@@ -8,12 +12,13 @@ use crate::plan::check_plan::CheckPlan;
 use crate::run::budget::on_threads;
 use crate::run::session::{Backend, Session};
 
-/// Runs derived checks of the plan that it gets.
+/// A task runs derived checks of the plan that is passed to it.
 pub(crate) type Task<'a, T> = Box<dyn FnOnce(&mut Session, &CheckPlan) -> T + Send + 'a>;
 
 impl Session {
-    /// Starts the tasks in order. No task sees the results of another, and each has its own place in the meter, so
-    /// neither the results nor the counted work depend on the number of threads.
+    /// Starts the tasks in order, and returns their results in the same order. A task does not see
+    /// the results of any other task, and has its own place in the meter, so neither the results
+    /// nor the counted work depend on the number of threads.
     pub(crate) fn side_by_side<T: Send>(
         &mut self,
         base: &CheckPlan,
@@ -26,6 +31,8 @@ impl Session {
         let next = || queue.lock().unwrap_or_else(PoisonError::into_inner).next();
         let work = |session: &mut Session| {
             while let Some(((task, base), done)) = next() {
+                // Each task starts with only the results from before this call. What it adds is
+                // kept with its answer, and is merged in the order of the tasks at the end.
                 session.remembered.clone_from(&before);
                 let answer = task(session, base);
                 *done = Some((answer, session.remembered.split_off(before.len())));
@@ -35,6 +42,7 @@ impl Session {
             Backend::Fast(engine) if engine.threads > 1 && self.budget.allows_concurrency() => {
                 let (budget, show_progress, notify) =
                     (&self.budget, self.show_progress, self.notify);
+                // The tasks run in parallel, so each search uses one thread.
                 let backend = || {
                     Backend::Fast(Fast {
                         threads: 1,

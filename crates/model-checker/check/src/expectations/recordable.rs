@@ -1,4 +1,5 @@
-//! The verdicts of a check that can become expectations.
+//! Selects the verdicts of a check that can be saved in the model file as *expectations*, the
+//! entries under `expect` with which later checks are compared.
 
 use fencepost_search::Verdict;
 use fencepost_semantics::property::PropertyId;
@@ -9,7 +10,7 @@ impl Searched {
     /// Every verdict other than *unknown*, as `expect` spells it.
     ///
     /// # Errors
-    /// If there is none, with the reasons, or if the model has an omission.
+    /// If the model is incomplete, or if there is no such verdict. The error gives the reasons.
     pub fn recordable(&self) -> Result<Vec<(PropertyId, String)>, String> {
         if let Some(omission) = self.plan.model.omissions.first() {
             return Err(omission.title().to_owned());

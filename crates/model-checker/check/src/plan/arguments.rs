@@ -1,4 +1,5 @@
-//! Writes an override as the user would type it.
+//! Formats an *override*, a change of one setting of the model, as the command-line option that the
+//! user would type.
 
 use fencepost_document::wording::for_a_shell;
 use fencepost_language::settings::Override;
@@ -12,7 +13,7 @@ pub fn fencing_rules() -> IndexSet<&'static str> {
     general.chain(["writes"]).chain(of_storages).collect()
 }
 
-/// "--fencing reads", or "--set ttl=4".
+/// Formats the override for a shell, as in `--fencing reads` or `--set ttl=4`.
 pub fn option(set: &Override) -> String {
     let [flag, value] = override_arguments(set);
     let is_plain = value
@@ -40,7 +41,7 @@ pub fn override_arguments(set: &Override) -> [String; 2] {
     ]
 }
 
-/// As [`override_arguments`], but with a `--job` for each job.
+/// Works like [`override_arguments`], but writes a list of jobs as one `--job` for each job.
 pub fn all_arguments(set: &Override) -> Vec<String> {
     let is_jobs = set.key() == jobs::JOBS;
     match is_jobs.then(|| jobs::read_jobs(&set.entry().node)) {

@@ -1,4 +1,7 @@
 //! The errors that keep a check from being planned, such as an input that does not load.
+//!
+//! *Planning* turns the model files and options into a list of configurations to search. An
+//! *override* is a setting that the user changes on the command line.
 
 use std::fmt;
 

@@ -1,4 +1,7 @@
 //! Names the faults that a model allows, and those that it does not.
+//!
+//! A *target* is a client or service that a kind of fault can affect. A fault can be enabled for
+//! some targets and disabled for others.
 
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::faults::FaultKind;
@@ -6,7 +9,9 @@ use fencepost_language::program::{Program, Service};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_trace::Trace;
 
-/// Whether a report should speak of faults. Single servers with durable state and nothing but actions have none that matter.
+/// Whether a report should mention faults. No fault matters in a model that has no clients, enabled
+/// faults or time, and whose services are single servers with durable state and nothing but
+/// optional actions.
 pub fn are_relevant(program: &Program) -> bool {
     let is_exposed = |service: &Service| {
         service.servers > 1
@@ -20,6 +25,7 @@ pub fn are_relevant(program: &Program) -> bool {
         || program.services.iter().any(is_exposed)
 }
 
+/// Names the faults that the model does not allow, if faults are relevant to it.
 pub fn off(program: &Program) -> Vec<String> {
     if are_relevant(program) {
         describe(program, false)
@@ -28,11 +34,13 @@ pub fn off(program: &Program) -> Vec<String> {
     }
 }
 
+/// Names the faults that the model allows.
 pub fn on(program: &Program) -> Vec<String> {
     describe(program, true)
 }
 
-/// The faults that last for the whole of a counterexample, and that it therefore does not count.
+/// Names the faults that last for the whole of a counterexample, such as clock drift. They are not
+/// single steps, so the counterexample's count of faults does not include them.
 pub fn uncounted(program: &Program, trace: &Trace) -> Vec<String> {
     let seen = trace.steps.iter().flat_map(|it| &it.seen);
     let clocks = Vec::from_iter(seen.filter_map(|it| match *it {
@@ -51,11 +59,12 @@ pub fn uncounted(program: &Program, trace: &Trace) -> Vec<String> {
     all.into_iter().flatten().collect()
 }
 
+/// Whether the model does not allow any fault, apart from message delays.
 pub(crate) fn are_off(program: &Program) -> bool {
     describe(program, true).is_empty()
 }
 
-/// "faults: pauses, restarts (redis)".
+/// Lists the allowed faults, as in "faults: pauses, restarts (redis)".
 pub fn allowed(program: &Program) -> String {
     match describe(program, true).join(", ").as_str() {
         "" => "no faults".to_owned(),
@@ -63,7 +72,8 @@ pub fn allowed(program: &Program) -> String {
     }
 }
 
-/// The faults that are on, or those that are off. Each names its targets, unless those are all.
+/// Names the faults that are enabled if `is_on`, and otherwise the faults that are disabled. A
+/// phrase names its targets unless it applies to all of them.
 fn describe(program: &Program, is_on: bool) -> Vec<String> {
     let mut phrases = Vec::new();
     for (kind, targets) in program.faults() {
@@ -72,7 +82,10 @@ fn describe(program: &Program, is_on: bool) -> Vec<String> {
         match kind {
             // A report states the delays separately, with their lengths.
             FaultKind::MessageDelay => {}
+            // A fault that the model declares itself is listed under its own name.
             FaultKind::Declared => phrases.extend(names),
+            // No target matches. A kind of fault without any target is still listed as disabled, by
+            // the next arm.
             _ if names.is_empty() && (is_on || !targets.is_empty()) => {}
             _ if names.len() == targets.len() => phrases.push(kind.label().to_owned()),
             _ => phrases.push(format!("{} ({})", kind.label(), names.join(", "))),

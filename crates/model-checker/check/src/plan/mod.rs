@@ -1,4 +1,7 @@
 //! Step 1: expands model files and options into one [`CheckPlan`](crate::CheckPlan) for each configuration.
+//!
+//! A *configuration* is a model with one of its variants and the user's changes of settings. The
+//! crate's documentation lists all five steps of a check.
 
 pub mod arguments;
 pub(crate) mod check_plan;

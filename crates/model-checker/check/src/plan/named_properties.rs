@@ -1,4 +1,6 @@
-//! `--property` on several models: finds the named properties that apply to each.
+//! Decides which of the properties named with `--property` apply to each model, when several models
+//! are checked. A model skips a property that does not apply to it, and it is an error if all
+//! models skip a property.
 
 use fencepost_document::SpecError;
 use fencepost_document::wording::did_you_mean;
@@ -11,7 +13,8 @@ pub(crate) struct Subjects {
     pub configurations: Vec<Box<dyn Properties>>,
 }
 
-/// The named properties that apply to each model, which is given by its configurations. Adds a note for each other one.
+/// Returns, for each model, the named properties that apply to at least one of its configurations.
+/// Adds a note for each property that a model skips.
 ///
 /// # Errors
 /// If a property applies to no model.
@@ -39,8 +42,11 @@ pub(crate) fn by_model(
     Ok(applicable)
 }
 
-/// Why the property applies to none of the configurations of one model, if so.
+/// Returns why the property does not apply to any configuration of one model, or `None` if it
+/// applies to at least one.
 fn why_inapplicable(plans: &Subjects, id: PropertyId) -> Option<String> {
+    // `None` stands for a configuration to which the property applies, so collecting the reasons
+    // gives `None` if there is such a configuration.
     let reasons =
         plans
             .configurations

@@ -1,4 +1,10 @@
-//! [`Options`]: what a caller asks of its models, and the plans that follow from it.
+//! [`Options`] holds the options of `fencepost check`, and turns them and the model files into
+//! plans.
+//!
+//! A *plan* describes the check of one *configuration*, which is a model with a variant and
+//! overrides. A *variant* is a named set of settings in the file, and its *expectations* are the
+//! verdicts that the file says it has. An *override* is a setting from the command line. The
+//! *origin* of a model is its path, as messages show it.
 
 use std::sync::Arc;
 
@@ -65,12 +71,13 @@ pub struct Plans {
     pub jobs: Vec<JobPlan>,
     /// The variant of `--compare`.
     pub compared: Option<CheckPlan>,
-    /// The named properties that some model skips.
+    /// A note for each property from `--property` that a model skips.
     pub notes: Vec<String>,
 }
 
 impl Options {
-    /// Needs at least one file. An error comes with the origin of the model that the options do not fit.
+    /// Plans the checks of `files`, which must not be empty. An error comes with the origin of the
+    /// model that the options do not fit.
     pub fn plan(&self, files: &[&ModelFile]) -> Result<Plans, (String, RequestError)> {
         assert!(!files.is_empty(), "a check needs a model");
         let in_file = |file: &ModelFile, error| (file.origin.clone(), error);
@@ -90,6 +97,7 @@ impl Options {
                 .map_err(|it| in_file(files[0], it.into()))?;
         }
         for (file, named) in files.iter().zip(named) {
+            // None of the properties from `--property` applies to this file.
             if named.is_empty() && !self.property.is_empty() {
                 continue;
             }
@@ -126,8 +134,8 @@ impl Options {
         })
     }
 
-    /// Refuses an option that loses to another key, and warns of one that nothing reads in any configuration. It is enough
-    /// that an option affects the variant of `--compare`.
+    /// Rejects an option that another key overrules, and warns about an option that nothing reads
+    /// in any configuration. It is enough that an option affects the variant of `--compare`.
     fn check_effects(
         &self,
         plans: &mut [Arc<CheckPlan>],
@@ -139,6 +147,8 @@ impl Options {
         let ignored = |(file, plan): (_, &CheckPlan)| {
             IgnoredOption::all(file, plan.variant.as_deref(), &plan.overrides)
         };
+        // For each plan, and then for the variant of `--compare`, the options that have no effect
+        // there.
         let each = Vec::from_iter(own.chain(compared).map(ignored));
         for (plan, options) in plans.iter_mut().zip(&each) {
             for option in options {
@@ -217,6 +227,8 @@ impl Options {
             .help(["choose a variant with --variant, or change the variant's `expect`"])
     }
 
+    /// Checks that `--accept` can be used with this plan, and that the model knows each property
+    /// that it names.
     fn check_accepted(&self, plan: &CheckPlan) -> Result<(), SpecError> {
         let error = |title: String| SpecError::new(title).in_file(&plan.origin);
         for id in &self.accept {

@@ -1,4 +1,7 @@
-//! [`Notice`]: what a terminal can show before a check has its results.
+//! A [`Notice`] is a progress notification that a terminal can show before a check has its results.
+//!
+//! The *driver* runs the searches. The *oracle* is a second, independent definition of each
+//! property, which confirms a counterexample before it is shown.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -18,7 +21,7 @@ use crate::verdict::status::Status;
 pub enum Notice<'a> {
     /// A required property has a confirmed counterexample.
     Violation(&'a PropertyResult),
-    /// `--try-faults` begins a fault, which has this number from 1.
+    /// `--try-faults` begins to try a fault. `number` counts from 1 up to `count`.
     Fault {
         name: &'a str,
         number: usize,
@@ -28,7 +31,8 @@ pub enum Notice<'a> {
 
 pub(crate) type Notify = fn(Notice<'_>);
 
-/// Passes on each required property of a query, once the oracle has confirmed its violation.
+/// Returns an observer of the search that calls `notify` once for each required property of the
+/// query, when the oracle has confirmed its violation.
 pub(crate) fn observer(plan: &Arc<CheckPlan>, query: &Query, notify: Notify) -> Observer {
     let (plan, query, seen) = (Arc::clone(plan), query.clone(), Mutex::new(CheckSet::EMPTY));
     let notify = move |program: &Arc<Program>, check: CheckId, found: &Counterexample| {
@@ -36,7 +40,8 @@ pub(crate) fn observer(plan: &Arc<CheckPlan>, query: &Query, notify: Notify) -> 
             check.id(program),
             seen.lock().unwrap_or_else(PoisonError::into_inner),
         );
-        // The driver discards a path that was found as if `now` did not drift.
+        // The driver discards a path that was found as if `now` did not drift, so such a path must
+        // not be announced.
         let is_void = || known_in_advance(program, CheckSet::EMPTY).contains(&Cutoff::ClockDrift);
         if seen.contains(check) || !plan.requires(id) || plan.may_tolerate(id) || is_void() {
             return;

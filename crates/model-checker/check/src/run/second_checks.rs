@@ -1,4 +1,11 @@
-//! Plans the second check that a result can need before it may pass.
+//! Plans the second check that a result can need before it may pass, and merges its result into the
+//! first result.
+//!
+//! There are two cases. First, a search for `margin` may stop at a violation that can be tolerated,
+//! so that the other properties still have to be checked. Second, `unlocked-write` is often
+//! tolerated by default. That does not extend to a *blind* write, which does not depend on an
+//! earlier read, if it is made without any *grant* of the lock. A separate check looks for such
+//! writes.
 
 use fencepost_semantics::property::Property;
 
@@ -6,7 +13,8 @@ use crate::plan::check_plan::CheckPlan;
 use crate::run::search::Method;
 use crate::verdict::searched::Searched;
 
-/// The plan for the other properties, if a timed margin's search has ended at a violation that need not fail the check.
+/// Returns the plan for the remaining properties, if the search of `margin` in a model with real
+/// durations has ended at a violation that does not have to fail the check.
 pub(crate) fn after_early_end(result: &Searched) -> Option<CheckPlan> {
     let plan = &*result.plan;
     let mut rest = plan.properties.clone();
@@ -21,7 +29,8 @@ pub(crate) fn after_early_end(result: &Searched) -> Option<CheckPlan> {
     })
 }
 
-/// Takes over the result of [`after_early_end`]. Returns whether it has a verdict.
+/// Merges the result of the plan from [`after_early_end`]. Returns whether that result has a
+/// verdict.
 pub(crate) fn merge_rest(result: &mut Searched, rest: Searched) -> bool {
     let has_verdict = !rest.properties.is_empty();
     if rest.error.is_some() {
@@ -32,7 +41,8 @@ pub(crate) fn merge_rest(result: &mut Searched, rest: Searched) -> bool {
     has_verdict
 }
 
-/// The plan that looks for the unlocked writes that are never tolerated by default, unless there are none at all.
+/// Returns the plan that looks for the unlocked writes that are never tolerated by default. It is
+/// not needed if the first check has proved that there is no unlocked write at all.
 pub(crate) fn for_writes_without_grant(result: &Searched) -> Option<CheckPlan> {
     let id = Property::UnlockedWrite.into();
     let row = result.properties.get(&id)?;
@@ -50,7 +60,8 @@ pub(crate) fn for_writes_without_grant(result: &Searched) -> Option<CheckPlan> {
     Some(plan)
 }
 
-/// Takes over the result of [`for_writes_without_grant`]. A proof leaves the first verdict, which is about all unlocked writes.
+/// Merges the result of the plan from [`for_writes_without_grant`]. If that result is a proof, the
+/// first verdict stays, because the first verdict is about all unlocked writes.
 pub(crate) fn merge(result: &mut Searched, mut second: Searched) {
     if second.error.is_some() {
         *result = second;

@@ -1,5 +1,7 @@
-//! The table of faults of a storage. Its first column helps to decide a check.
+//! The table that `check --storage` prints, which shows what each single fault does to the data.
 //!
-//! `advice` adds the second column, which is about a fix, with the same cells.
+//! Its first column is about the configuration as it is, and helps to decide whether the check
+//! passes. The module `advice` adds the second column, which is about a fix, and computes its cells
+//! in the same way.
 
 pub(crate) mod storage;

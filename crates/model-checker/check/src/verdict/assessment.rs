@@ -1,4 +1,10 @@
-//! [`Assessment`]: a verdict as the derived checks compare it, whatever the plan requires.
+//! An [`Assessment`] is a simplified verdict that does not depend on which properties the user
+//! requires. It is used to compare the checks of changed models, for example with and without a
+//! fix.
+//!
+//! A *goal* is a property whose situation must be reachable, and a *note* is a property whose
+//! situation is only reported. A proof is *vacuous* if the situation that the property is about
+//! never arises.
 
 use fencepost_search::Verdict;
 
@@ -20,6 +26,7 @@ pub enum Assessment {
 }
 
 impl Assessment {
+    /// `is_cut_off` says whether a limit has stopped the search.
     pub(crate) fn of(row: &PropertyResult, is_cut_off: bool) -> Assessment {
         match (&row.verdict, row.info().is_goal()) {
             (Verdict::Unknown(_), _) if is_cut_off || row.is_skipped() => Assessment::Unfinished,

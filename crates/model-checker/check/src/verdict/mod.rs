@@ -1,4 +1,7 @@
 //! Step 3: gives each verdict its status. The result is a [`Searched`](searched::Searched), which has no exit code yet.
+//!
+//! A *verdict* is what the search found, such as proved or violated. Its *status* says what that
+//! means for the check. The crate's documentation lists all five steps of a check.
 
 pub(crate) mod assessment;
 

@@ -1,4 +1,8 @@
-//! [`Status`]: what a verdict means for its check. `passing` decides it.
+//! A [`Status`] says what a verdict, such as proved or violated, means for its check. The module
+//! `passing` decides the status.
+//!
+//! A *goal* is a property whose situation must be reachable. A proof is *vacuous* if the situation
+//! that the property is about never arises.
 
 use fencepost_loader::Expected;
 pub use fencepost_output::Conclusion;

@@ -1,4 +1,9 @@
-//! The values that a holder's code can write but never does, and likewise its effects. The proofs about them are vacuous.
+//! Finds the writes and effects that are in the code of a lock's holder, but that no execution ever
+//! runs. A proof about them is *vacuous*: it holds only because the statement is never reached.
+//!
+//! An *effect* is an action outside the model's data, such as sending a mail. An *access* is a
+//! write or an effect at one place in the code, by one client. A *blind* write does not depend on
+//! an earlier read. The search's *coverage* records which code never ran.
 
 use fencepost_language::analysis::constants::{Access, accesses, enabled_accesses};
 use fencepost_language::program::{Basis, Instruction, Program};
@@ -13,6 +18,7 @@ impl Search {
     /// Why a proof of this property says nothing about some write or effect: "no holder ever reaches `write x` (m.toml:9)".
     pub(crate) fn unrun_write(&self, id: PropertyId) -> Option<String> {
         let program = &self.query.model.program;
+        // Whether the property is about this kind of access.
         let is_judged = |access: &&Access| match (id.built_in(), access.line(program)) {
             (Some(Property::StaleOverwrite), Instruction::Write(..))
             | (Some(Property::DuplicateEffect), Instruction::Effect(..))
@@ -31,7 +37,8 @@ impl Search {
         ))
     }
 
-    /// Leaves out those that a parameter turns off. Empty if the search was not complete.
+    /// Returns the accesses that never run, without the accesses that a parameter turns off. The
+    /// list is empty if the search was not complete.
     fn find_unrun_writes(&self) -> Vec<Access> {
         let Some(executed) = self.executed_program() else {
             return Vec::new();
@@ -52,6 +59,8 @@ impl Search {
         };
         let gaps = Vec::from_iter(self.found.coverage.iter().flat_map(|it| &it.never));
         unrun.retain(|access| {
+            // If the whole operation never runs, only another copy of the same statement can stand
+            // for the access. Otherwise any comparable access can.
             let is_called = !gaps
                 .iter()
                 .any(|gap| gap.code == access.code && matches!(gap.what, UncoveredKind::Code));
@@ -72,8 +81,9 @@ impl Search {
     }
 }
 
-/// Whether a statement that has run shows the proofs at least as much as another would. So a branch that only repairs a value
-/// after a crash leaves no gap while crashes are off.
+/// Whether the access `ran` tests the properties at least as much as `other` would. Because of this
+/// rule, a branch that only repairs a value after a crash does not make a proof vacuous while
+/// crashes are disabled.
 fn stands_for(program: &Program, ran: &Access, other: &Access) -> bool {
     let has_same_subject = match (ran.line(program), other.line(program)) {
         (Instruction::Write(_, ran_basis), Instruction::Write(_, basis)) => {

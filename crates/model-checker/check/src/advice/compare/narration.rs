@@ -1,9 +1,11 @@
-//! The text of one step, as a comparison quotes it.
+//! Describes one step for the sentence that compares a counterexample with its replay in another
+//! configuration, for example with a fix.
 
 use fencepost_semantics::interpreter::Observation;
 use fencepost_trace::{Trace, describe_event};
 
-/// The summary of a step with the value that it reads or writes, and without the passing of time if more happens.
+/// Returns the summary of a step, with the value that the step reads or writes. If time passes in
+/// the step and something else happens too, the part about time is left out.
 pub(super) fn narration(trace: &Trace, position: usize) -> String {
     let (step, summary) = (&trace.steps[position], describe_event(trace, position));
     if step.event.duration() > 0

@@ -1,4 +1,12 @@
-//! Finds the outcome of a step that the other configuration only postpones, as when a read moves behind the lock.
+//! Finds the outcome of a step that happens later in a replay than in the original counterexample.
+//!
+//! A report replays the steps of a counterexample, its *schedule*, in another configuration of the
+//! model, for example with a fix. If the fix moves a read behind the lock, the client may first
+//! have to wait for the lock. That wait is not the difference that matters, so the replay goes on
+//! until the client takes the postponed step.
+//!
+//! A *fact* is one outcome of a step. Two facts have the same *topic* if they are about the same
+//! kind of event of the same client. An *actor* is the thread, message or timer that takes a step.
 
 use fencepost_semantics::interpreter::Event;
 
@@ -11,8 +19,10 @@ use super::schedule::Schedule;
 /// The replay goes on for at most this many steps after its schedule.
 const MAX_FURTHER_STEPS: usize = 40;
 
-/// If the `difference` is the refusal of a call that the schedule makes later, the client only waits for its turn. Returns
-/// the step that it takes afterwards, if that has another outcome. The run may grow up to that step.
+/// If the `difference` is the rejection of a call that succeeds later in the schedule, the client
+/// only waits for its turn. This function then returns the step that the client takes afterwards,
+/// if that step has another outcome than in the schedule. `run` may be extended up to that step.
+/// Otherwise it keeps its length.
 pub(super) fn outcome(
     run: &mut Rerun,
     schedule: &Schedule,
@@ -32,11 +42,13 @@ pub(super) fn outcome(
     Some(Difference { original, kind })
 }
 
-/// The next step that does what the schedule does `at` this position, if its outcome differs.
+/// Finds the first step of the replay, starting at `from`, that is about the same thing as the
+/// schedule's step `at`. Returns its position only if its outcome differs.
 fn find(run: &mut Rerun, schedule: &Schedule, at: usize, from: usize) -> Option<usize> {
     let needed = facts::needed(&schedule.at(at).facts);
     let mut actors = Vec::new();
     for position in from..run.len() + MAX_FURTHER_STEPS {
+        // At the end of the replay so far, add a step. Time passes only if no other step is found.
         if position == run.len() {
             let next = next_in_turn(run, &actors)
                 .or_else(|| schedule.due_step(at, run))
@@ -55,7 +67,8 @@ fn find(run: &mut Rerun, schedule: &Schedule, at: usize, from: usize) -> Option<
     None
 }
 
-/// A step of the thread or message that has waited longest, so that the holder can finish while another client retries.
+/// Returns a step of the thread or message that has waited longest, so that the holder can finish
+/// while another client retries. `earlier` has the actors of the steps that were added so far.
 fn next_in_turn(run: &Rerun, earlier: &[Actor]) -> Option<Move> {
     let is_step = |it: &Event| {
         matches!(

@@ -1,4 +1,11 @@
-//! [`Schedule`]: the steps to follow, and what they suggest where the other configuration has steps of its own.
+//! A [`Schedule`] holds the steps of a counterexample that a replay has to follow in another
+//! configuration, for example with a fix. Where that configuration has additional steps, the
+//! schedule suggests which choices they should make.
+//!
+//! A *move* is a step with its *actor*, which is the thread, message or timer that takes it, and
+//! its *facts*, which are its outcomes. A replay must reproduce the *essential* facts. Two facts
+//! have the same *topic* if they are about the same kind of event of the same client. A step is
+//! *due* if it must happen before more time can pass.
 
 use fencepost_language::program::ClientId;
 use fencepost_semantics::interpreter::Event;
@@ -7,12 +14,12 @@ use fencepost_trace::Trace;
 use super::facts::{self, Fact};
 use super::rerun::{Move, Rerun};
 
-/// How many steps ahead and back a similar one is looked for.
+/// How many steps ahead and back the search for a similar step looks.
 const HORIZON: usize = 200;
 
 pub(super) struct Schedule {
     moves: Vec<Move>,
-    /// The client that each step concerns, also by a fault.
+    /// The name of the client that takes each step, or that the step's fault affects.
     clients: Vec<Option<String>>,
 }
 
@@ -47,8 +54,9 @@ impl Schedule {
         self.moves[from..].iter().take(HORIZON)
     }
 
-    /// Whether the other configuration lacks this step: it has nothing essential, and its actor would do the `actual`
-    /// facts of its next essential step instead.
+    /// Whether the other configuration does not have the step `at`. This is assumed if the step has
+    /// no essential fact, and the `actual` facts, which its actor would produce in the replay,
+    /// already match that actor's next essential step.
     pub(super) fn is_left_out(&self, at: usize, actual: &[Fact]) -> bool {
         let is_essential = |it: &Move| it.facts.iter().any(Fact::is_essential);
         let wanted = self.at(at);
@@ -59,17 +67,19 @@ impl Schedule {
                 .is_some_and(|next| facts::missing(&facts::needed(&next.facts), actual).is_empty())
     }
 
-    /// Whether the `refused` call is no part of this step, and succeeds in a later one.
+    /// Whether the `refused` call is not part of the step `at`, and succeeds in a later step.
     pub(super) fn succeeds_only_after(&self, at: usize, refused: &Fact) -> bool {
         let mut later = self.ahead(at + 1).flat_map(|it| &it.facts);
         !self.at(at).facts.iter().any(|it| it.has_topic_of(refused))
             && later.any(|it| it.has_topic_of(refused) && !it.is_refusal())
     }
 
-    /// A step that keeps time from passing, with the choices that its actor makes next in the schedule, or made last.
-    /// If the next thing that happens to its client is a pause, that begins instead.
+    /// Returns a due step of the replay, with the choices that its actor makes next in the
+    /// schedule, or else made last. If the next thing that happens to the actor's client in the
+    /// schedule is a pause, returns that pause instead.
     pub(super) fn due_step(&self, at: usize, run: &Rerun) -> Option<Move> {
         let actor = run.due()?;
+        // Each item is a move and the name of its client.
         let mut concerned = self.ahead(at).zip(&self.clients[at..]);
         if let Some((next, _)) = concerned.find(|it| it.1.is_some() && *it.1 == actor.client)
             && matches!(next.step.event, Event::Pause(_))

@@ -1,4 +1,8 @@
 //! Plans and runs the check of the variant that `--compare` names.
+//!
+//! A *variant* is a named set of settings in a model file. The report replays the steps of a
+//! counterexample, its *schedule*, in that variant to show where the outcome differs. The variant
+//! is also checked, because one replay does not prove anything.
 
 use fencepost_document::SpecError;
 use fencepost_document::wording::quoted;
@@ -33,6 +37,8 @@ impl CheckPlan {
             );
         }
         let name = quoted(variant);
+        // A model counts time either in real durations (`true`) or in ticks, and both must do the
+        // same.
         match [self, &other].map(|it| it.model.program.timing.is_some()) {
             [true, false] => {
                 return error(

@@ -1,4 +1,9 @@
-//! [`Assessor`]: the verdicts of candidates, within the states that the search for a fix may use.
+//! An [`Assessor`] checks the candidates for a fix, within the number of states that the search for
+//! a fix may use.
+//!
+//! A *candidate* is the user's configuration with changed settings. A candidate that works may be
+//! checked again with a pause added, and these checks have a budget of their own. A *meter* counts
+//! the work of searches.
 
 use fencepost_search::meter::{Meter, Purpose};
 use fencepost_semantics::property::PropertyId;
@@ -13,8 +18,9 @@ use crate::verdict::searched::Searched;
 
 pub(super) struct Assessor<'a> {
     session: &'a mut Session,
+    /// The states that the remaining checks may still use.
     left: StateLimit,
-    /// What the checks with a pause get, until the first of them begins.
+    /// The budget for all checks with a pause. `None` once the first of them has begun.
     for_pauses: Option<StateLimit>,
     /// The meter of the check whose fix is sought.
     pub(super) meter: Meter,
@@ -30,6 +36,7 @@ impl<'a> Assessor<'a> {
         }
     }
 
+    /// Switches to the budget for the checks with a pause. Only the first call has an effect.
     pub(super) fn begin_pauses(&mut self) {
         self.left = self.for_pauses.take().unwrap_or(self.left);
     }
@@ -42,7 +49,8 @@ impl<'a> Assessor<'a> {
         )
     }
 
-    /// The result that `check` has for the plan. `None` if it could not be searched.
+    /// The result that `fencepost check` would have for the plan. `None` if the plan could not be
+    /// searched.
     pub(super) fn decide(&mut self, plan: &CheckPlan) -> Option<Decided> {
         let verdicts = self.verdicts(plan, Vec::new())?;
         let plan = plan.clone().metered(&self.meter, Some(Purpose::Fix));

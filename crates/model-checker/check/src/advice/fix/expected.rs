@@ -1,4 +1,10 @@
-//! What the variants of a model expect, and the fixes that follow if a check has confirmed those expectations.
+//! Derives fixes from the verdicts that the variants of a model expect, without any search. These
+//! fixes are valid if a check has confirmed the expectations.
+//!
+//! A *variant* is a named set of settings in a model file. If two variants differ in one setting
+//! and only the first has a violation, that setting is a fix. The *price* of a fix is the list of
+//! properties that it breaks. A *goal* is a property whose situation must be reachable, and a
+//! *note* is a property whose situation is only reported.
 
 use std::collections::BTreeMap;
 
@@ -24,6 +30,7 @@ impl<'a> Verdicts<'a> {
     pub fn expected(variant: &Variant, settings: &'a Settings) -> Verdicts<'a> {
         let holds = variant.expectations.iter().map(|(id, it)| {
             let holds = match it.expected.verdict {
+                // For a goal, a proof means that the goal is never reached.
                 ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds => Some(!it.is_goal),
                 ExpectedVerdict::Violated => Some(false),
                 ExpectedVerdict::Reached => it.is_goal.then_some(true),
@@ -53,7 +60,8 @@ impl<'a> Verdicts<'a> {
     pub fn fixes(&self, id: PropertyId, others: &[Verdicts]) -> Vec<Fix> {
         let is_fixed = |other: &&Verdicts| match other.holds.get(&id) {
             Some(holds) => *holds == Some(true),
-            // Nothing can violate a missing built-in property. Any other was just not checked.
+            // A built-in property is missing only if nothing can violate it. Any other missing
+            // property was just not checked.
             None => id.built_in().is_some(),
         };
         let fix = |other: &Verdicts| {

@@ -1,4 +1,5 @@
-//! The duration for which a report suggests `fencepost margin`.
+//! Chooses the duration for which a report suggests running `fencepost margin`, the command that
+//! finds the value of a setting at which a violation disappears.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +13,9 @@ use super::candidates;
 use crate::verdict::searched::Searched;
 use crate::verdict::status::Status;
 
-/// The pause if the counterexample has one, or else the system's longest duration that ends in it.
+/// Returns the key of the setting to vary. This is `pause` if the counterexample has a pause.
+/// Otherwise it is the longest duration among the system's settings whose timer expires in the
+/// counterexample.
 pub(super) fn key(check: &Searched, violated: PropertyId) -> Option<String> {
     let row = &check.properties[&violated];
     let (plan, file) = (&row.plan, check.plan.file.as_ref()?);
@@ -23,7 +26,9 @@ pub(super) fn key(check: &Searched, violated: PropertyId) -> Option<String> {
         return Some("pause".to_owned());
     }
     let ended = ended_timers(&trace);
-    // The program no longer knows where a duration such as `ttl / 3` comes from, but another `ttl` replaces it.
+    // The compiled program no longer knows that a duration such as `ttl / 3` comes from `ttl`. To
+    // find out, load the model with a value that is 10% higher, and see whether the length of an
+    // expired timer disappears from the program.
     let is_source = |duration: &Tunable, value: Nanos| {
         let changed = file.model(variant, &duration.overrides(value + value / 10));
         let changed = changed.ok().and_then(|model| model.program.timing.clone());

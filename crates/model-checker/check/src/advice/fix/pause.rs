@@ -1,4 +1,8 @@
-//! Tries a fix with one pause, if the user's configuration has none.
+//! Checks whether a fix still protects the data if a client pauses once, when the user's
+//! configuration does not allow pauses.
+//!
+//! In this file, the *harms* are the properties about damaged data or repeated effects. A *blind
+//! write* is a write that does not depend on an earlier read.
 
 use fencepost_loader::Override;
 use fencepost_semantics::property::Property;
@@ -13,7 +17,8 @@ use crate::verdict::assessment::Assessment;
 
 const ONE_PAUSE: &str = r#"adversary.pauses={count=1,length="any"}"#;
 
-/// `None` if it was not tried. `own` is the check that has failed.
+/// Returns whether the harms that the fix has ruled out are still ruled out with one pause of any
+/// length. Returns `None` if this was not tried or not decided. `own` is the check that has failed.
 pub(super) fn assess(
     fix: &CheckedFix,
     own: &CheckPlan,
@@ -21,6 +26,8 @@ pub(super) fn assess(
 ) -> Option<Assessment> {
     let (plan, file) = (&fix.candidate.plan, own.file.as_deref()?);
     let mut harms = Vec::from_iter(fix.effect.proved.iter().copied().filter(|id| is_harm(*id)));
+    // `stale-overwrite` is checked beside `lost-update` only if there is a blind write, which
+    // `lost-update` does not cover.
     if harms.contains(&Property::LostUpdate.into()) && !has_blind_write(&plan.model.program) {
         harms.retain(|id| *id != Property::StaleOverwrite.into());
     }

@@ -1,4 +1,9 @@
 //! Finds the user's options that break the lock, so that the fix can take them back.
+//!
+//! For example, if the lock is safe with its default settings but the user has changed one with
+//! `--set`, the fix can be to restore the default. A *repair* is a change of the lock's settings
+//! that the report already suggests. A *foreign release* happens when a client releases the lock of
+//! another client.
 
 use fencepost_loader::{Described, Override};
 use fencepost_search::Verdict;
@@ -25,17 +30,20 @@ pub(super) fn originals(plan: &CheckPlan) -> Vec<Original> {
         let (file, variant) = (plan.file.as_deref()?, plan.variant.as_deref());
         let mut others = plan.overrides.clone();
         others.retain(|option| option.key() != own.key);
+        // The user must have set this parameter, and it must not be the storage's rule (`fencing`).
         (others.len() < plan.overrides.len() && !own.is_rule).then_some(())?;
         let mut all = file.described(variant, &others).into_iter();
         let known = all.find(|known| known.key == own.key)?;
         let settings = file.settings(variant, &others).ok()?;
         let changes = settings.changes_to(&file.settings(variant, &plan.overrides).ok()?);
+        // The option must really change the value.
         changes.iter().find(|change| change.key == own.key)?;
         (settings.is_configurable(&known.key) || known.instruction().is_some()).then(|| Original {
             setting: format!("{}={}", known.key, known.value),
             is_number: known.choices.is_empty(),
         })
     };
+    // Releasing the lock before the commit is also a choice that the user can take back.
     let early = plan.model.work.as_ref().filter(|work| work.unlocks_early);
     let unlock = early.map(|_| Original {
         setting: "unlock=after-commit".to_owned(),
@@ -45,8 +53,9 @@ pub(super) fn originals(plan: &CheckPlan) -> Vec<Original> {
     parameters.chain(unlock).collect()
 }
 
-/// The originals that end the check's failure, unless the lock has a `repair` for that. A flag or a choice
-/// also counts if it ends a foreign release, which the report does not show otherwise.
+/// Returns the original values that make the check's violations disappear, unless the lock already
+/// has a `repair` for them. The original value of a flag or a choice also counts if it prevents a
+/// foreign release, which the report does not show otherwise.
 pub(super) fn restored(
     check: &Searched,
     repair: &[Override],
@@ -65,6 +74,7 @@ pub(super) fn restored(
         let plan = base
             .with_settings(base.file.as_deref()?, &[original.setting])
             .ok()?;
+        // The last argument, 1, gives the search the whole limit of a cell in the table of faults.
         let mut cell = |plan: &CheckPlan, properties: &[PropertyId]| {
             cells::check(
                 session,

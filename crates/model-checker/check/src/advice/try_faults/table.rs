@@ -14,7 +14,7 @@ pub struct FaultRow {
     /// The name of the fault with its size, such as "1 crash of lock".
     pub fault: String,
     pub outcome: FaultOutcome,
-    /// The reason for the outcome, or what qualifies it.
+    /// The reason for the outcome, or the conditions under which it holds.
     pub notes: Vec<String>,
     pub trial: Option<FaultTrial>,
 }
@@ -22,7 +22,8 @@ pub struct FaultRow {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultOutcome {
     Survives,
-    /// No design could keep some required property under the fault. The others hold.
+    /// Some required property is not judged, because no design could keep it under the fault. The
+    /// other properties hold.
     PartlyJudged,
     Breaks,
     Undecided,

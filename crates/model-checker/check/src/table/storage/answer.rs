@@ -1,4 +1,10 @@
-//! [`StorageTable`]: the same questions for every lock.
+//! A [`StorageTable`] holds the results for the table that `check --storage` prints. The table has
+//! one row for each single fault, such as a pause or a crash, and asks the same questions of every
+//! lock.
+//!
+//! A *harm* is a violation that the storage must prevent, such as a lost update. The *rule* is how
+//! the storage protects the data, such as a version column. The *work alone* is a model of the
+//! clients and the storage without any lock.
 
 use std::sync::Arc;
 
@@ -45,13 +51,17 @@ impl StorageTable {
 pub struct StorageRow {
     /// `None` for the configured faults together.
     pub fault: Option<SingleFault>,
-    /// The check with only that fault. If that model is absent or invalid, only its options are right.
+    /// The check with only that fault. If the model with that fault does not exist or is invalid,
+    /// only the plan's options are meaningful.
     pub plan: CheckPlan,
+    /// The result without any fix.
     pub as_it_is: Cell,
-    /// What that cell means for the check. It holds if the user has accepted the row or its harm.
+    /// What that cell means for the check. It is `Holds` if the user has accepted the row or its
+    /// harm.
     pub conclusion: Conclusion,
 
-    /// Whether it has a harm although the rule is proved for unique tokens, so that the lock must repeat one.
+    /// Whether the row has a harm although the rule is proved safe for unique tokens. The lock must
+    /// then have issued the same token twice.
     pub repeats_token: bool,
 }
 
@@ -61,8 +71,9 @@ pub enum Cell {
     Violates(PropertyId),
     #[default]
     Undecided,
-    /// The model's lock service forgets nothing in a restart. That is an assumption of the model and no gap of the
-    /// search, and the row for being cut off covers the outage.
+    /// The model's lock service does not forget anything in a restart. That is an assumption of the
+    /// model and not a gap in the search. The row in which a client is cut off from the lock
+    /// service covers the outage.
     ForgetsNothing,
     /// The model does not load with the fault, or fails in the search.
     Error,
@@ -73,7 +84,7 @@ impl Cell {
         matches!(self, Cell::Holds(_))
     }
 
-    /// For a cell about required harms.
+    /// What the cell means for the check, if its harms are required properties.
     pub(crate) fn conclusion(self) -> Conclusion {
         match self {
             Cell::Holds(_) | Cell::ForgetsNothing => Conclusion::Holds,

@@ -1,4 +1,12 @@
-//! The row for the configured faults, which keeps the table from contradicting the check.
+//! Adds a row for the user's configured faults to the table of `check --storage`.
+//!
+//! The other rows each have a single fault, whereas the check itself allows all configured faults
+//! together. If only the check finds a violation, the table would seem to contradict it without
+//! this row.
+//!
+//! A *harm* is a violation that the storage must prevent, such as a lost update. The *rule* is how
+//! the storage protects the data, such as a version column. The *work alone* is a model of the
+//! clients and the storage without any lock.
 
 use fencepost_language::program::faults::FaultKind::*;
 use fencepost_language::program::{Program, ServiceId};
@@ -16,7 +24,8 @@ use crate::verdict::assessment::Assessment;
 use crate::verdict::searched::Searched;
 use crate::verdict::status::Conclusion;
 
-/// Present if the check has found a harm, and no row of one of its own faults shows that or a worse one.
+/// Returns the row if the check has found a harm, and none of the rows for the configured kinds of
+/// faults shows that harm or a lost update, which is worse.
 pub(super) fn row(check: &Searched, rows: &[StorageRow]) -> Option<StorageRow> {
     let model = &check.plan.model;
     let harm = harms(model).into_iter().find(|id| {
@@ -32,13 +41,14 @@ pub(super) fn row(check: &Searched, rows: &[StorageRow]) -> Option<StorageRow> {
         fault: None,
         plan: CheckPlan::clone(&check.plan),
         as_it_is: Cell::Violates(harm),
-        // The verdict on that harm decides.
+        // The check's own verdict on that harm decides whether it fails, so this row does not.
         conclusion: Conclusion::Holds,
         repeats_token: false,
     })
 }
 
-/// The second cell of the row for the configured faults. `needs_no_lock` says whether the rule is proved on the work alone with late messages.
+/// The cell of this row in the second column, where the storage uses `rule`. `needs_no_lock` says
+/// whether the rule is proved on the work alone with late messages.
 pub(crate) fn with_rule(
     base: &CheckPlan,
     rule: &str,
@@ -52,9 +62,11 @@ pub(crate) fn with_rule(
     };
     match base.file.as_deref().and_then(load) {
         None => Cell::Error,
+        // `true` asks for the work alone with late messages.
         Some(plan) if needs_no_lock && alone::plan(&plan, true).is_some() => {
             Cell::Holds(Proof::WithoutLock)
         }
+        // The last argument, 1, gives the search the whole limit of a cell.
         Some(plan) => cells::check(
             session,
             &plan,
@@ -69,6 +81,7 @@ pub(crate) fn with_rule(
 fn own_rows(program: &Program) -> Vec<SingleFault> {
     let is_store = |id: ServiceId| program.services[id].name == STORE;
     let is_endless = |id| program.network.delay(id).is_some_and(|delay| delay.endless);
+    // `service` is the service that the fault affects, or `None` for a fault of a client.
     let row = |kind, service| match (kind, service) {
         (Pause, _) => Some(SingleFault::Pause),
         (Restart, None) => Some(SingleFault::Crash),

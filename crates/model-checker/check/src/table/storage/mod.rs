@@ -1,4 +1,6 @@
-//! What decides a check with `--storage` besides its verdicts: each single fault, and progress without any.
+//! The further checks that decide whether a check with `--storage` passes, besides its own
+//! verdicts: what each single fault does to the data, and whether the clients finish their work
+//! when there is no fault.
 
 pub(crate) mod alone;
 pub(crate) mod answer;

@@ -1,4 +1,9 @@
-//! Checks progress without faults, where `only-fault` leaves it out of the check itself.
+//! Checks that the clients make progress when there is no fault, if the main check does not examine
+//! progress.
+//!
+//! *Progress*, or liveness, means that the clients eventually get the lock and finish their work.
+//! The setting `only-fault` restricts a check to one kind of fault. Such a check asks only about
+//! the data, because no lock makes progress under a fault that never ends.
 
 use fencepost_document::SpecError;
 use fencepost_loader::{ModelFile, SingleFault};
@@ -13,13 +18,15 @@ use crate::verdict::status::Conclusion;
 pub(crate) enum Progress {
     /// Progress is proved, or the check does not need this proof.
     Sufficient,
-    /// The verdicts without faults, which stand in for those of the check.
+    /// Progress is not proved. These verdicts without faults are reported in place of the check's
+    /// verdicts.
     NotProved(Box<Searched>),
     /// The model does not load without its faults.
     InvalidModel(SpecError),
 }
 
-/// Examines a check that passes under one fault. A lock that gets stuck by itself would otherwise pass, since it harms no data.
+/// Examines a check that passes under one fault. A lock that gets stuck without any fault would
+/// otherwise pass, because it does not damage any data.
 pub(crate) fn without_faults(
     check: &Searched,
     max_states: Option<usize>,
@@ -43,6 +50,7 @@ pub(crate) fn without_faults(
     let is_proof = |found: &Searched| {
         found.error.is_none() && found.properties().all(|row| row.verdict.is_proof())
     };
+    // An earlier search in this session may already have the proof.
     let known = session.recall(&needed, &[]);
     if needed.properties.is_empty() || known.as_ref().is_some_and(is_proof) {
         return Ok(Progress::Sufficient);
