@@ -18,7 +18,7 @@ impl ReportOptions {
         Paint { color: self.color }
     }
 
-    /// Without colour.
+    /// Options for a report without colour.
     #[must_use]
     pub fn plain(invocation: Invocation) -> ReportOptions {
         ReportOptions {

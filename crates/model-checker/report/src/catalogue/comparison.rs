@@ -1,5 +1,10 @@
 //! The claims that compare the systems. Their text is in `models/comparison.json`, where every claim names the variant
 //! that shows it. `tests/cli/catalogue_claims.rs` verifies the claims.
+//!
+//! This file turns the claims into Markdown for the pages in `models/`. A *system* is a built-in
+//! model of a real lock, such as Redis or etcd, and a *variant* is a named set of its settings. A
+//! *rule* is how a storage protects the data, such as `cas` for a version column. A lock
+//! *tolerates* a pause if no update is lost with a pause of that length.
 
 use std::fmt::Write as _;
 
@@ -91,8 +96,9 @@ struct Claim {
 }
 
 impl Row {
-    /// The first pause that the lock tolerates, and then the first case in which it tolerates none.
-    /// Either alone would rank a lock by the faults that its claims happen to include.
+    /// Describes the first pause that the lock tolerates, and then the first case in which it does
+    /// not tolerate any pause. Either claim alone would rank a lock by the faults that its claims
+    /// happen to include.
     fn tolerated_pause(&self, model: &ModelFile) -> String {
         let pauses = self.pauses.iter().filter(|claim| claim.pause.is_some());
         let (none, tolerated): (Vec<_>, Vec<_>) =
@@ -124,7 +130,8 @@ impl Row {
     }
 }
 
-/// The first sections of the front page, and the models that their table leaves out.
+/// Returns the first sections of the front page, and the models that the table in those sections
+/// leaves out.
 pub(super) fn section<'a>(
     systems: &[&'a ModelFile],
 ) -> Result<(String, Vec<&'a ModelFile>), serde_json::Error> {
@@ -245,8 +252,10 @@ fn options(settings: &[String]) -> String {
     settings.iter().map(option).collect()
 }
 
-/// The claim, and the command that checks it.
+/// Returns the text of the claim, and the command that checks it.
 fn entry(model: &ModelFile, claim: &Claim) -> (String, String) {
+    // `limit` is the bold start of the text, and `setting` is the `--set` argument that allows that
+    // pause or delay.
     let (limit, setting) = match (claim.pause.as_deref(), &claim.delay) {
         (None, None) => (String::new(), None),
         (None, Some(delay)) => (

@@ -1,4 +1,9 @@
-//! The catalogue as a table: its models, their variants, and the verdicts expected of each.
+//! The output of `fencepost models`: lists of the built-in models, which are called the
+//! *catalogue*, as text and as JSON.
+//!
+//! A *variant* is a named set of settings in a model file, with the verdicts that are expected of
+//! it. A *system* is a model of a real lock, as opposed to a reported bug, an algorithm or an
+//! example from the study guide.
 
 mod cell;
 mod comparison;
@@ -18,7 +23,7 @@ use crate::formats::json::FORMAT;
 
 pub use self::page::{markdown, pages};
 
-/// Columns that the names of variants take, with what stands before and after them.
+/// The width of the column for the names of variants, including two spaces on each side.
 const NAMES: usize = 26;
 
 const NEXT_STEPS: &str = "Show a model file:  fencepost models NAME\n\
@@ -37,7 +42,7 @@ fn heading(model: &ModelFile) -> &'static str {
     }
 }
 
-/// The systems alone, for a terminal, where the other models would push them off the screen.
+/// Lists only the systems. In a terminal, the other models would push the systems off the screen.
 #[must_use]
 pub fn systems(models: &[ModelFile]) -> String {
     let systems = Vec::from_iter(models.iter().filter(|it| heading(it) == SYSTEMS));
@@ -99,7 +104,8 @@ fn variant_line(variant: &Variant) -> String {
     format!("{name}  {}\n", expected.trim_start())
 }
 
-/// "violated: lost-update; reached: unlocked-write; all else proved"
+/// Summarises the expected verdicts, as in "violated: lost-update; reached: unlocked-write; all
+/// else proved".
 fn expected(variant: &Variant) -> String {
     let names = |word: &str| -> Vec<_> {
         let entries = variant
@@ -128,10 +134,10 @@ fn expected(variant: &Variant) -> String {
     parts.join("; ")
 }
 
-/// The models for a program. The shape is described in `docs/catalogue.schema.json`.
+/// The models as JSON. The shape is described in `docs/catalogue.schema.json`.
 ///
 /// # Errors
-/// If the JSON library refuses a value, which none of ours gives it reason to.
+/// If the JSON library rejects a value, which should not happen with these types.
 pub fn json(models: &[ModelFile]) -> Result<String, serde_json::Error> {
     let catalogue = Catalogue {
         format: FORMAT,

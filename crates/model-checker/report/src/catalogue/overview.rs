@@ -1,4 +1,9 @@
 //! Summary of one model: the worst verdicts of the released system under each set of faults, with known fixes.
+//!
+//! The summary uses the verdicts that the model's *variants*, its named sets of settings, expect.
+//! It does not run a search. The *kind* of a variant says whether it describes the system as
+//! shipped, with other options, or in a form that is not released. The *price* of a fix is the list
+//! of properties that the fix breaks.
 
 use std::collections::BTreeSet;
 
@@ -89,7 +94,8 @@ fn faults(settings: &Settings) -> String {
     }
 }
 
-/// The worst verdict among the variants of one kind, and the settings with which any of the group prevents it.
+/// Returns the worst verdict among the variants of one kind. For a violation, adds the settings
+/// with which another variant of the group prevents it.
 fn verdict(
     group: &[Configuration],
     kind: Option<VariantKind>,
@@ -116,7 +122,8 @@ fn verdict(
     })
 }
 
-/// `, but then work-done is violated`
+/// Names the properties that the fixes break, as in `, but then work-done is violated`. All these
+/// fixes have the same price.
 fn price(fixes: &[Fix]) -> String {
     match fixes.first().map(|fix| &fix.price[..]) {
         None | Some([]) => String::new(),

@@ -1,4 +1,9 @@
 //! The catalogue in Markdown: as one document, or as the pages in `models/`.
+//!
+//! The *catalogue* is the set of built-in models. A *system* is a model of a real lock, and is
+//! directly in `models/`, so its directory is the empty string. A *variant* is a named set of
+//! settings with its expected verdicts. A *bound* is a limit on what a proof covers, such as at
+//! most one crash.
 
 use std::fmt::Write as _;
 
@@ -19,6 +24,8 @@ const GROUPS: [(&str, &str); 4] = [
 
 const GENERATED: &str = "<!-- Generated: cargo run -- models --pages models -->\n\n";
 
+/// The legend's text and the table's symbol for a property for which a variant does not expect a
+/// verdict.
 const NO_EXPECTATION: (&str, char) = ("no expectation", '·');
 
 const LEGEND: &str = "\n## Reading the verdicts\n\nThese are the verdicts that the files expect and `fencepost \
@@ -115,7 +122,8 @@ pub fn pages(models: &[ModelFile]) -> Result<Vec<(String, String)>, serde_json::
     Ok(pages)
 }
 
-/// The first sections for a lock that stands for no particular system. Empty if it takes no storage.
+/// The first sections for a lock that does not stand for a particular system. They are empty if the
+/// lock does not accept `--storage`.
 fn general_lock(model: &ModelFile) -> String {
     if !model.takes_storage() {
         return String::new();
@@ -146,7 +154,8 @@ fn system_page(model: &ModelFile) -> Result<String, serde_json::Error> {
     ))
 }
 
-/// Empty if no setting asks anything of the application. The rules of a storage have their own page.
+/// The section on what the application must do for each setting, or nothing if no setting requires
+/// anything. The rules of a storage, such as `cas`, have their own page.
 fn instructions(model: &ModelFile) -> String {
     let mut list = String::new();
     let parameters = model.described(None, &[]).into_iter();
@@ -181,7 +190,7 @@ fn index(models: &[&ModelFile], link: impl Fn(&str) -> String) -> String {
     models.iter().map(|it| item(0, &entry(it))).collect()
 }
 
-/// `path` leads from the page to the directory of the model.
+/// The model's summary, source and file. `path` leads from the page to the directory of the model.
 fn introduction(model: &ModelFile, path: &str) -> String {
     paragraph(&format!(
         "{1}.\nSource: {2}. File: [`{0}.toml`]({path}{0}.toml).",

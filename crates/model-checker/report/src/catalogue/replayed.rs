@@ -1,5 +1,9 @@
 //! Marks the counterexamples that the tests of `fencepost-replay` reproduce on real servers, and those that the tests of
 //! `fencepost-harness` confirm on real libraries.
+//!
+//! The data comes from `models/replayed.csv` and `models/confirmed.csv`, whose first lines are
+//! headings. In a row, `variant` is the variant of the model that has the violation, and `repair`
+//! is the variant that prevents it. In `confirmed.csv`, either can be empty.
 
 use fencepost_catalogue::{CONFIRMED, REPLAYED};
 

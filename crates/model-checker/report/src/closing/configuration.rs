@@ -1,4 +1,8 @@
 //! Chooses the closing block of one configuration by its kind, and fills the block of one property in a CI report.
+//!
+//! The *closing block* ends a report with the result and with fields such as `Cause`, `Fix` and
+//! `Next`. A *row* is the result for one property. The *invocation* is the user's command line,
+//! from which the suggested commands are built.
 
 use fencepost_check::advice::compare::Comparison;
 use fencepost_check::{CheckResult, Conclusion, Kind, PropertyResult};
@@ -11,7 +15,9 @@ use crate::hints::fix;
 use crate::invocation::Invocation;
 use crate::storage;
 
-/// `compare` gives the comparison of the counterexample that the block explains. Without an `invocation`, the block has no commands.
+/// Builds the closing block. `compare` replays the counterexample that the block explains in
+/// another configuration, such as the fix. Without an `invocation`, the block does not suggest any
+/// commands.
 pub(crate) fn block(
     check: &CheckResult,
     invocation: Option<&Invocation>,
@@ -37,6 +43,7 @@ pub(crate) fn with_commands(check: &CheckResult, invocation: &Invocation, verbos
     })
 }
 
+/// Builds the block for one property. If the property passes, the block has only the result.
 pub(crate) fn of_property(
     check: &CheckResult,
     row: &PropertyResult,

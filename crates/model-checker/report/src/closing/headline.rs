@@ -1,4 +1,8 @@
 //! The first line of the report on one configuration.
+//!
+//! A *row* is the result for one property. A violation is *tolerated* if it is reported but does
+//! not fail the check. A proof is *vacuous* if the situation that the property is about never
+//! arises. A check is *empty* if no property applies to the model.
 
 use std::fmt::Write as _;
 
@@ -12,7 +16,7 @@ use crate::closing::omissions;
 use crate::closing::tally::word_of_result;
 use crate::closing::verdict::{self, names_by};
 
-/// "study-guide, variant fenced".
+/// Names the configuration, as in "study-guide, variant fenced".
 pub(crate) fn title(plan: &CheckPlan) -> String {
     let variant = plan.variant.as_ref();
     let variant = variant.map(|name| format!(", variant {name}"));
@@ -34,7 +38,8 @@ pub(crate) fn result_word(check: &CheckResult) -> &'static str {
     )
 }
 
-/// "FAILED (violated: lost-update)". A pass lists what qualifies it.
+/// The result with its reasons, as in "FAILED (violated: lost-update)". A pass lists the
+/// restrictions under which it holds.
 pub(crate) fn result(check: &CheckResult) -> String {
     let conclusion = check.conclusion();
     let has_passed = conclusion == Conclusion::Holds;
@@ -48,6 +53,8 @@ pub(crate) fn result(check: &CheckResult) -> String {
     if let Some(faults) = crate::closing::pass::untried(check) {
         text += &format!(" without {faults}");
     }
+    // The closure gives the word under which a property is listed, or `None` to leave it out.
+    // Properties that a limit has stopped are listed together further down.
     let mut reasons = names_by(check, |row| match (row.status, &row.verdict) {
         _ if verdict::is_among_stopped(check, row) => None,
         _ if row.is_skipped() && matches!(check.kind(), Kind::Storage(_)) => None,
@@ -57,6 +64,7 @@ pub(crate) fn result(check: &CheckResult) -> String {
         (status, _) if status.is_failure() => Some(row.predicate()),
         _ => row.vacuity().map(|_| "vacuous"),
     });
+    // Each `splice(..0, …)` puts its reasons in front of the others.
     reasons.splice(..0, omissions::in_brief(check));
     let (plan, partial) = (&check.plan, check.plan.partial_options());
     let ignored = plan.ignored_options.iter().map(IgnoredOption::summary);

@@ -1,4 +1,6 @@
-//! The closing block of one configuration and of several checks, and its sentences.
+//! Builds the *closing block*, which ends a report with the result and with fields such as `Cause`,
+//! `Fix` and `Next`. There is a block for one configuration, and a block that sums up several
+//! checks.
 
 pub mod answer;
 pub(crate) mod conclusion;

@@ -1,4 +1,5 @@
-//! What a model file must still say before a check of it can pass.
+//! Reports the *omissions* of an incomplete model: what its file must still state before a check of
+//! it can pass. An omission does not stop the search.
 
 use fencepost_check::{CheckPlan, CheckResult};
 use fencepost_document::SpecError;
@@ -33,7 +34,7 @@ pub(crate) fn variant_place(plan: &CheckPlan) -> Place<'_> {
     (&plan.origin, plan.line, plan.column)
 }
 
-/// The diagnostics, each followed by an empty line.
+/// Renders each omission as an error message, followed by an empty line.
 pub(crate) fn text(results: Results<'_>, color: bool) -> String {
     let all = distinct(results).into_iter();
     all.map(|(_, omission)| omission.render(color) + "\n\n")
@@ -46,7 +47,7 @@ pub(crate) fn in_brief(check: &CheckResult) -> Option<String> {
     (count > 0).then(|| format!("{} in the model", counted(count, "error")))
 }
 
-/// The sentence of a closing block.
+/// The sentence about the omissions in the block that ends a report.
 pub(crate) fn sentence(results: Results<'_>) -> Option<String> {
     let all = distinct(results);
     let (_, first) = all.first()?;

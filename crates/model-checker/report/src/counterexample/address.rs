@@ -1,11 +1,16 @@
 //! URLs that open the Explorer or the timeline page at the initial state or at a counterexample.
+//!
+//! `fencepost explore` serves both pages. The *Explorer* is the web page of the model checker
+//! stateright. A URL identifies a path by the index of the action that is chosen in each state. A
+//! *timed* model has real durations instead of ticks.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_search::Counterexample;
 
-/// Below either page, this and a property's name redirect to its counterexample.
+/// A URL that consists of either page's URL, this prefix and a property's name redirects to that
+/// property's counterexample.
 pub const PATH_OF: &str = "path/";
 
 /// Where the server mounts stateright's page.
@@ -54,8 +59,10 @@ pub fn address(addr: SocketAddr, counterexample: &Counterexample) -> String {
     start(addr) + &fragment(counterexample)
 }
 
-/// The links to the timeline and to stateright's Explorer in a report. Only the server knows the action indices of a
-/// timed counterexample, and those in a check that it shows with faster steps.
+/// Returns the links to the timeline and to stateright's Explorer, in that order. Only the server
+/// knows the action indices of a timed counterexample, and the indices in a check that it shows
+/// with steps of less than a tick. In these cases, the links name the property and the server
+/// redirects them.
 pub(crate) fn links(
     addr: SocketAddr,
     check: &CheckResult,
@@ -72,7 +79,9 @@ pub(crate) fn links(
     }
 }
 
-/// stateright's path syntax: initial state 0, then action indices. `loop=n` starts a lasso's cycle after n steps.
+/// Returns the path in stateright's syntax: initial state 0, and then the action indices. If the
+/// counterexample ends in a cycle that repeats forever, `loop=n` says that the cycle starts after n
+/// steps.
 pub fn fragment(counterexample: &Counterexample) -> String {
     let choices = counterexample.choices.iter();
     let path: String = choices.map(|choice| format!("/{choice}")).collect();

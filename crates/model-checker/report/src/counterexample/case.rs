@@ -1,4 +1,7 @@
 //! A replayed counterexample with its check and property: the input of every trace format.
+//!
+//! A search records only the choices that lead to a violation. *Replaying* these choices gives a
+//! *trace*, which has every step and state. A *row* is the result for one property.
 
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_language::settings::Override;
@@ -8,7 +11,8 @@ use fencepost_trace::{Metadata, Trace, mermaid, timeline};
 use crate::counterexample::explanation::{explain_row, view};
 use crate::invocation::Invocation;
 
-/// A counterexample, or the example of a note or goal.
+/// A counterexample, or an execution that reaches the situation of a note or a goal. These are
+/// properties that ask whether something can happen.
 #[derive(Debug)]
 pub struct Replayed<'a> {
     pub check: &'a CheckResult,

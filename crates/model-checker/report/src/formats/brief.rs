@@ -1,4 +1,5 @@
-//! A check inside the report of `margin`, which has its own closing block.
+//! The parts of a check's text report that `fencepost margin` includes in its own report. They
+//! leave out the final block with the result, because `margin` prints its own.
 
 use fencepost_check::CheckResult;
 use fencepost_output::terminal::wrapped;

@@ -1,4 +1,6 @@
 //! Renders reports and counterexamples as named in-memory files. The caller writes them.
+//!
+//! A *stem* is the name of a counterexample's file without its extension.
 
 use std::fs;
 use std::iter::once_with;
@@ -16,7 +18,8 @@ pub const PAGE: &str = "index.html";
 /// File name of the JSON report.
 pub const REPORT: &str = "report.json";
 
-/// The absolute path without links, as it will be when the missing directories have been created.
+/// Returns the absolute path without symbolic links, as it will be when the missing directories
+/// have been created.
 #[must_use]
 pub fn resolved(path: &Path) -> PathBuf {
     let mut result = fs::canonicalize(".").unwrap_or_default();
@@ -39,7 +42,8 @@ pub struct File {
     pub content: String,
 }
 
-/// The JSON and HTML reports, and every counterexample in every format. Each is rendered when it is asked for.
+/// Returns the JSON and HTML reports, and every counterexample in every format. Each file is
+/// rendered only when the iterator reaches it.
 ///
 /// The JSON report is first, because it marks a directory as one that the next report may replace.
 pub fn everything<'a>(

@@ -1,4 +1,7 @@
 //! The links that `explore` prints once it is serving.
+//!
+//! The server has two pages: stateright's Explorer, and Fencepost's timeline page. A *path* is the
+//! counterexample of one property.
 
 use std::fmt::Write as _;
 
@@ -7,7 +10,7 @@ use fencepost_search::Counterexample;
 use crate::counterexample::address;
 use crate::options::ReportOptions;
 
-/// The address to open, set apart from those of the timeline page and of each property's path.
+/// The address to open, followed by the links to each property's path on both pages.
 #[must_use]
 pub fn links(paths: &[(&str, &Counterexample)], options: &ReportOptions) -> String {
     let addr = options.invocation.explorer;
@@ -23,13 +26,15 @@ pub fn links(paths: &[(&str, &Counterexample)], options: &ReportOptions) -> Stri
     link_list(&paths.collect::<Vec<_>>(), options)
 }
 
-/// The address to open, which leads to all others.
+/// The line with the address to open, from which the user can reach all other pages.
 #[must_use]
 pub fn start(options: &ReportOptions) -> String {
     let address = address::stateright_start(options.invocation.explorer);
     format!("Open {address} in a browser. Press Ctrl-C to stop.\n")
 }
 
+/// Each entry of `paths` has a property's name and two links: to the timeline page at index 0, and
+/// to the Explorer at index 1.
 pub(crate) fn link_list(paths: &[(&str, [String; 2])], options: &ReportOptions) -> String {
     let addr = options.invocation.explorer;
     let mut text = start(options) + "\n";

@@ -1,4 +1,7 @@
 //! Counterexamples as schedule files that `fencepost run` executes.
+//!
+//! A *schedule* lists the steps and faults of one execution. A *stem* is a file's name without its
+//! extension.
 
 use std::path::{Component, Path, PathBuf};
 
@@ -17,7 +20,7 @@ pub const EXTENSION: &str = ".toml";
 /// refers to its model by a relative path.
 ///
 /// # Errors
-/// If a counterexample is no path of its model, which is a defect of the checker.
+/// If a counterexample is not an execution of its model, which is a bug in the checker.
 pub fn files(results: Results<'_>, directory: &Path) -> Result<Vec<File>, String> {
     let (mut files, (job_stems, model_stems)) = (Vec::new(), stems(results));
     for (check, stems) in results.jobs.iter().zip(job_stems) {
@@ -73,8 +76,9 @@ fn model(argument: &str, origin: &str, directory: &Path) -> String {
         .skip(common)
         .map(|_| Component::ParentDir);
     let path: PathBuf = match common {
-        // They share the root at most.
+        // The two paths have at most the root in common, so the path stays absolute.
         ..=1 => file,
+        // The file is inside the directory.
         _ if up.clone().next().is_none() => {
             Path::new(".").join(file.components().skip(common).collect::<PathBuf>())
         }

@@ -1,9 +1,14 @@
-//! Words what an accepted violation does to the values that no other property checks.
+//! Warns that a violation that the user has accepted can damage values that no other property
+//! checks.
+//!
+//! A *blind write* does not depend on an earlier read, so `lost-update` does not apply to it. Only
+//! `stale-overwrite` detects that an earlier holder's blind write replaces a later holder's value.
 
 use fencepost_check::{BlindWrite, CheckResult};
 use fencepost_document::wording::quoted;
 
-/// The values that an accepted `stale-overwrite` can hit, and that `lost-update` does not check.
+/// Returns one sentence for each blind write that an accepted `stale-overwrite` can affect, or
+/// `None` if there is no such write.
 pub(crate) fn blind_values(check: &CheckResult) -> Option<String> {
     let sentence = |write: &BlindWrite| {
         let name = &check.plan.model.program.data[write.values[0]].name;

@@ -1,9 +1,13 @@
 //! Why a fencing rule allows a violation that does not fail the check.
+//!
+//! A *fencing rule* is how the storage checks requests: `On` and `Strict` compare the tokens of
+//! writes, and `Cas` compares version numbers.
 
 use fencepost_check::PropertyResult;
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
 
+/// The explanation for a property's result, if its violation is tolerated.
 pub(crate) fn of_finding(row: &PropertyResult) -> Option<&'static str> {
     advice(row.id.built_in()?, row.plan.model.fencing()?).filter(|_| row.is_tolerated())
 }

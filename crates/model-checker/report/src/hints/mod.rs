@@ -1,4 +1,5 @@
-//! What to write or set next: missing annotations, acceptances and fixes.
+//! The advice in a report on what to write or set next, such as a missing annotation in the model,
+//! a violation to accept, or a fix.
 
 pub(crate) mod accept;
 pub(crate) mod advice;

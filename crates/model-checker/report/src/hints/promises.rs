@@ -1,4 +1,9 @@
-//! What to write if leases overlap because a model promises more than a fast clock can keep.
+//! Gives advice if two leases overlap only because a server's clock ran fast.
+//!
+//! A statement that grants a lease `for` some time *promises* the lock for that long in real time,
+//! unless `promised` gives a shorter time. A fast clock ends the lease before the promise ends, so
+//! the next lease overlaps the promise. The *witness* of the violation names the new lease and the
+//! earlier leases, each as a `Claim`.
 
 use fencepost_language::program::{CodeId, Instruction, Pc, ServerId};
 use fencepost_loader::Model;
@@ -10,7 +15,7 @@ use indexmap::IndexSet;
 use crate::hints::evidence::statement;
 use fencepost_check::source_line;
 
-/// Has no full stop.
+/// Returns the advice, without a final full stop, or `None` if the violation has another cause.
 pub(crate) fn advice(model: &Model, trace: &Trace, witness: &Witness) -> Option<String> {
     let Witness::GrantOverlap(server, conflict) = witness else {
         return None;
@@ -30,7 +35,8 @@ pub(crate) fn advice(model: &Model, trace: &Trace, witness: &Witness) -> Option<
     ))
 }
 
-/// Whether the server has expired this very lease by a step. A renewal or a copy could have shortened it on any clock.
+/// Whether the server `at` has expired this lease by `step`, without any change to the lease in
+/// between. A renewal or a copy could have shortened the lease even on an exact clock.
 fn expires_by(trace: &Trace, at: ServerId, lease: &Claim, step: usize) -> bool {
     let steps = trace.steps[lease.step..=step].iter();
     let mut changes = steps.flat_map(|it| &it.seen).filter(|it| {
@@ -46,7 +52,8 @@ fn expires_by(trace: &Trace, at: ServerId, lease: &Claim, step: usize) -> bool {
         && matches!(changes.next(), Some(Observation::Expired { .. }))
 }
 
-/// The line that granted a lease, if only one can have, and it has a `for` but no `promised`.
+/// Returns the instruction that granted a lease, if only one instruction can have done so, and it
+/// has a `for` but not a `promised`.
 fn grant_without_promised(trace: &Trace, lease: &Claim) -> Option<(CodeId, Pc)> {
     let program = trace.program();
     let line = |(code, pc): (CodeId, Pc)| program.codes[code].lines.get(usize::from(pc));

@@ -1,4 +1,10 @@
-//! What to write if a thread is at work without the lock.
+//! Gives advice if a thread or a handler is still doing work that needs the lock after the lock was
+//! released or lost.
+//!
+//! The *witness* of the violation has a `Claim` for each client involved, and its `at_work` names
+//! the thread or handler that is doing such work. `under` marks work as protected by the lock,
+//! `drop` marks the end of that work, and `background` declares a thread that does not do such
+//! work.
 
 use fencepost_check::place;
 use fencepost_language::program::{CodeId, Instruction};
@@ -12,7 +18,8 @@ const HANDLER: &str = "A handler can run after the lock is released or lost. Mak
      is still held before its `under`, or keep the lock until the handler has run. If the handler \
      does no work under the lock, remove its `under`";
 
-/// For a counterexample with a thread at work. Has no full stop.
+/// Returns the advice, without a final full stop, or `None` if no thread or handler is doing such
+/// work.
 pub(crate) fn advice(model: &Model, witness: &Witness) -> Option<String> {
     let Some((code, claim)) = worker(model, witness) else {
         let by_handler = witness.claims().iter().any(|it| it.at_work.is_some());
@@ -21,6 +28,7 @@ pub(crate) fn advice(model: &Model, witness: &Witness) -> Option<String> {
     remedy(model, code, &claim)
 }
 
+/// Finds the first claim that is due to a thread, and returns the thread's code with that claim.
 fn worker(model: &Model, witness: &Witness) -> Option<(CodeId, Claim)> {
     let mut claims = witness.claims().into_iter();
     claims.find_map(|it| Some((model.program.threads[it.at_work?.thread()?].code, it)))

@@ -1,4 +1,7 @@
 //! A model's code for a page, with numbered links to the steps that ran its marked lines.
+//!
+//! A line has a *mark* for each step of the counterexample that executed it. A *block* is one
+//! titled piece of the code.
 
 use std::fmt::Write as _;
 
@@ -9,7 +12,7 @@ use fencepost_trace::escape::markup;
 use super::figure::Steps;
 use super::parts::prose;
 
-/// Beside marked code, a block without marks is folded.
+/// Renders the listing. If any block has marks, the blocks without marks are collapsed.
 pub(crate) fn html(listing: &CodeListing, steps: &Steps<'_>) -> String {
     let is_marked = |block: &CodeBlock| block.lines.iter().any(|it| !it.marks.is_empty());
     let has_marks = listing.blocks.iter().any(is_marked);

@@ -1,4 +1,6 @@
 //! The HTML report, which `page` assembles. The Explorer's pages use its `header`, `verdicts` and `panels` too.
+//!
+//! The *Explorer* is the web interface that `fencepost explore` serves.
 
 mod case;
 mod code;

@@ -1,4 +1,6 @@
-//! The table of several configurations.
+//! The table in the HTML report that gives an overview of several configurations.
+//!
+//! `Stems` and `JobStems` give the HTML id of each property's counterexample.
 
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_trace::escape::markup;
@@ -22,6 +24,7 @@ pub(super) fn configurations(results: Results<'_>, job_ids: &[JobStems], ids: &[
             check.plan.configuration_name()
         };
         let outcome = VariantOutcome::of(check);
+        // Turn each word of the text that is the name of a property into a link.
         let others = outcome.others.split_inclusive([' ', ',', ';']).map(|part| {
             let (word, rest) = part.split_at(part.trim_end_matches([' ', ',', ';']).len());
             linked(word, check.properties().find(|it| it.name() == word), ids) + rest

@@ -21,7 +21,8 @@ pub(crate) fn cell(text: &str, class: &str) -> String {
     }
 }
 
-/// On a narrow page each row is a list, for whose labels the style sheet needs the titles. They have no quotes.
+/// Renders a table. On a narrow page, the style sheet shows each row as a list, and takes the
+/// labels from the CSS variables `--title-N`. The titles must therefore not contain quotes.
 pub(crate) fn table(titles: &[&str], rows: &[String]) -> String {
     let labels = (1..)
         .zip(titles)

@@ -1,4 +1,7 @@
 //! Which findings a page shows in red, as failures, and which in amber, as notes.
+//!
+//! A *row* is the result for one property. A *goal* is a property whose situation must be
+//! reachable, so an execution that reaches it is an example and not a failure.
 
 use fencepost_check::{CheckResult, PropertyResult, Status};
 use fencepost_output::colour::Tone;
@@ -8,6 +11,7 @@ use crate::closing::harm;
 
 /// The properties whose violation is only a note. A failure that the model file expects is still a failure of the lock.
 pub fn notes(check: &CheckResult) -> Vec<PropertyId> {
+    // `harm::found` lists the violations that damage data, each with its property first.
     let is_harmless = |id| harm::found(check).all(|it| it.0 != id);
     let is_note = |row: &&PropertyResult| match row.status {
         Status::Note | Status::Finding => true,

@@ -1,4 +1,6 @@
-//! The table of `--try-faults`. It follows the header, because it qualifies a pass.
+//! Renders the table of `--try-faults`, which shows whether a passing configuration survives each
+//! further fault. The table directly follows the page's header, because it shows the limits of the
+//! pass.
 
 use fencepost_check::{CheckResult, FaultOutcome};
 use fencepost_trace::escape::markup;
@@ -7,7 +9,7 @@ use super::parts::table;
 use crate::Invocation;
 use crate::tables::fault_table::{TITLES, Table};
 
-/// Among several checks, the heading names its model.
+/// Renders the section. Unless the check `is_alone` in the report, the heading names its model.
 pub(super) fn section(
     check: &CheckResult,
     is_alone: bool,

@@ -30,6 +30,8 @@ pub(super) fn section(index: usize, check: &CheckResult, ids: &Stems, is_alone: 
     )
 }
 
+/// Wraps `body` in a collapsible section. The array has the result, the configuration's summary,
+/// and the one-line description of its model.
 pub(super) fn folded(
     index: usize,
     is_alone: bool,

@@ -1,4 +1,9 @@
-//! The fields `Fix`, `Needs` and `Or` of a check of jobs.
+//! Fills the fields `Fix`, `Needs` and `Or` at the end of the report on jobs.
+//!
+//! A *job* is the user's code, described in one line such as `on request: lock; write row; unlock`.
+//! `Fix` has the changed line, and `Needs` lists what the real code must guarantee. `Or` asks
+//! whether the code is already safer than its line says, and gives a more precise line, a
+//! *restatement*, for that case.
 
 use fencepost_check::job::{JobCheck, JobQuestion};
 use fencepost_document::wording::joined;

@@ -1,4 +1,8 @@
 //! The rows of a sequence diagram of jobs, which has a lane for each worker and for each thing that the jobs touch.
+//!
+//! A *job* is the user's code, described in one line such as `on request: lock; write row; unlock`.
+//! A *story* is a counterexample told as lines of text, and a *playback* has such a line for each
+//! step of a path. A *rerun* replays the counterexample with changed jobs, such as the fix.
 
 use fencepost_check::verdict::verdict_words::TOLERATED;
 use fencepost_job_story::{Line, LineKind, Playback, Rerun, RerunRow, Story, names};
@@ -30,6 +34,8 @@ fn row(line: &Line) -> Step {
 
 /// The steps up to the violation, and any later faults.
 pub(super) fn of_timeline(story: &Story) -> Vec<Step> {
+    // The flags include the unrelated steps before the violation, and leave out the unrelated steps
+    // after it. `marked` is the position at which the violation is shown.
     let (lines, marked) = story.timeline(true, false);
     let mut rows = Vec::from_iter(lines.into_iter().map(row));
     rows.insert(

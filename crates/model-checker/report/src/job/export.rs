@@ -1,4 +1,6 @@
 //! A counterexample of jobs in each format of `--trace-format`.
+//!
+//! A *job* is the user's code, described in one line such as `on request: lock; write row; unlock`.
 
 use std::slice;
 
@@ -47,7 +49,8 @@ impl JobCase<'_> {
         }
     }
 
-    /// The format of `docs/trace.schema.json`. Jobs have no time, servers or leases.
+    /// Builds the JSON trace in the format of `docs/trace.schema.json`. Jobs do not have time,
+    /// servers or leases, so those fields are zero or empty.
     fn document(&self, invocation: &Invocation) -> serde_json::Result<Value> {
         let state = |variables: Vec<(String, String)>| {
             json!({

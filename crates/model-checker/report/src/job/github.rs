@@ -1,4 +1,7 @@
 //! The GitHub Actions annotations of jobs.
+//!
+//! A *job* is the user's code, described in one line such as `on request: lock; write row; unlock`.
+//! A check is *empty* if no property applies to its jobs.
 
 use std::path::Path;
 
@@ -40,6 +43,8 @@ pub(crate) fn annotations(
                 ..closing::with_lines(check).annotation(title, check.plan.place(), "")
             });
         }
+        // If a word in the jobs is ambiguous, the verdicts may not be about the job that the user
+        // meant, so they are not annotated.
         for verdict in verdicts::problems(check)
             .iter()
             .filter(|_| !check.plan.jobs.is_ambiguous)

@@ -1,4 +1,8 @@
 //! The JUnit suite of a file of jobs.
+//!
+//! A *job* is the user's code, described in one line such as `on request: lock; write row; unlock`.
+//! A *harm* is a property of jobs, such as `lost-update`. An *omission* is something that the jobs
+//! must still state before the check can pass.
 
 use std::slice;
 
@@ -12,7 +16,8 @@ use super::{JobCase, summary, table, verdicts, warning};
 use crate::formats::parts::junit::{class, empty_check, of_warnings, omitted};
 use crate::{Invocation, Results};
 
-/// One case for each configuration and property. A check that has failed has no case for the properties that it has left open.
+/// Builds one test case for each configuration and property. A check that has failed does not have
+/// a test case for the properties that it has left unknown.
 pub(crate) fn suite(name: String, checks: &[JobCheck], invocation: &Invocation) -> Suite {
     let (mut cases, time) = (Vec::new(), |check: &JobCheck| check.searches[0].time);
     for check in checks {
@@ -27,6 +32,7 @@ pub(crate) fn suite(name: String, checks: &[JobCheck], invocation: &Invocation) 
             time,
             outcome,
         };
+        // One search decides all properties, so its time is divided equally among them.
         let share = time(check) / u32::try_from(all.len().max(1)).unwrap_or(1);
         for verdict in all
             .iter()

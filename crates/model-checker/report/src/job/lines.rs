@@ -1,4 +1,6 @@
-//! [`Lines`]: the jobs that a report prints to be pasted.
+//! [`Lines`] formats the jobs that a report suggests, so that the user can paste them.
+//!
+//! A *job* is the user's code, described in one line such as `on request: lock; write row; unlock`.
 
 use fencepost_check::job::JobCheck;
 use fencepost_job_line::Job;
@@ -12,6 +14,7 @@ pub(crate) fn add_own(check: &JobCheck, block: &mut Block) {
 
 /// Writes jobs as the user has given them: as options, or as entries of `jobs` in a file.
 pub(super) struct Lines {
+    /// Whether the user gave the jobs with `--job`, and not in a file.
     pub is_option: bool,
 }
 

@@ -1,4 +1,9 @@
-//! The field `Lock`: which faults lose a named lock, at the user's durations.
+//! Writes the field `Lock` in the report on jobs. If the user names a real lock, such as
+//! `redis-single`, this field says which faults make a worker lose that lock, with the user's
+//! durations.
+//!
+//! The results come from a table with one *row* for each single fault. A row's `as_it_is` is its
+//! result without a fix, and a *repair* is a change of settings that prevents the loss.
 
 use fencepost_check::Cell;
 use fencepost_check::job::LostLock;
@@ -12,6 +17,7 @@ use crate::storage::table::condition;
 
 pub(super) fn sentence(lost: &LostLock, design: &Design) -> String {
     let (name, model) = (&lost.plan.name, &lost.plan.model);
+    // Describes the faults whose result passes `test`, or returns `None` if there are none.
     let conditions = |test: fn(Cell) -> bool| {
         let rows = lost.rows.iter().filter(|row| test(row.as_it_is));
         Some(joined(rows.map(condition).collect(), "or")).filter(|text| !text.is_empty())

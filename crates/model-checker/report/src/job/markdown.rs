@@ -1,4 +1,7 @@
 //! The section of a file of jobs in the Markdown report.
+//!
+//! A *job* is the user's code, described in one line such as `on request: lock; write row; unlock`.
+//! A *problem* is a property that does not pass.
 
 use fencepost_check::job::JobCheck;
 use fencepost_output::block::{Block, Field};
@@ -41,6 +44,8 @@ pub(crate) fn section(
         let mut text = String::new();
         for (index, verdict) in verdicts::problems(check).iter().enumerate() {
             let mut block = verdicts::block(check, verdict, invocation);
+            // The advice is printed only once. Later problems keep only their cause and their
+            // commands.
             if is_shown_above || index > 0 {
                 let cause = block.items(Field::Cause).to_vec();
                 block = Block::new(block.conclusion, block.result)

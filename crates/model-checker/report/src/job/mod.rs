@@ -1,4 +1,6 @@
 //! The reports on jobs. Their HTML is in [`html::jobs`](crate::html::jobs).
+//!
+//! A *job* is the user's code, described in one line such as `on request: lock; write row; unlock`.
 
 mod advice;
 mod case;

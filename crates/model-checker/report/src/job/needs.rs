@@ -1,4 +1,10 @@
-//! The field `Needs`: the conditions of every result that a report on jobs calls safe.
+//! Writes the field `Needs` of a report on jobs. It lists the conditions that the real system must
+//! meet for the results that the report calls safe.
+//!
+//! A *job* is the user's code, described in one line such as `on request: lock; write row; unlock`.
+//! The report's table has a *row* for each fault, and two *columns*: the jobs as they are, and the
+//! jobs with the fix. An *omission* is something that the jobs must still state before the check
+//! can pass.
 
 use fencepost_check::Conclusion;
 use fencepost_check::job::{Assessment, JobCheck};
@@ -69,12 +75,15 @@ fn groups(check: &JobCheck) -> Vec<Group> {
     groups.map(group).into()
 }
 
-/// The conditions of the safe rows. If the jobs pass although a row has an accepted violation, the pass has conditions too.
+/// The conditions of the safe rows in one column. `passed` has the configured faults if the jobs of
+/// this column pass the check. If they pass although a row has an accepted violation, the pass has
+/// conditions too.
 fn of_column(jobs: &[Job], assessment: &Assessment, passed: Option<&[Fault]>) -> IndexSet<String> {
     let safe = Vec::from_iter(assessment.rows.iter().filter(|row| row.is_safe()));
     if safe.is_empty() && passed.is_none() {
         return IndexSet::new();
     }
+    // The faults that the pass covers, if the safe rows alone do not account for the pass.
     let beyond_rows = passed.filter(|_| safe.is_empty() || safe.len() < assessment.rows.len());
     let of_rows = safe.iter().flat_map(|row| &row.faults);
     let coverage = Coverage {

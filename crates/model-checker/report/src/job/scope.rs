@@ -1,4 +1,8 @@
-//! What the verdicts on jobs cover.
+//! Writes the field `Scope` of a report on jobs, which says what the verdicts cover: how many
+//! workers, which faults and which bounds.
+//!
+//! A *job* is the user's code, described in one line such as `on request: lock; write row; unlock`.
+//! A *worker* is a process that runs a job for one *unit of work*, such as one request or message.
 
 use fencepost_check::Conclusion;
 use fencepost_check::job::JobCheck;
@@ -16,7 +20,8 @@ pub(super) fn faults_off(design: &Design) -> Vec<String> {
         .collect()
 }
 
-/// "each with one unit of work", and how the faults combine.
+/// The phrases that say what each worker does ("each with one unit of work"), and how the faults
+/// combine.
 pub(super) fn rules(design: &Design) -> Vec<String> {
     let which = if design.jobs.len() > 1 {
         "any job and "
@@ -48,7 +53,8 @@ pub fn workers(check: &JobCheck) -> usize {
     )
 }
 
-/// "up to 3 workers, each with one unit of work; any combination of the faults", and the bounds.
+/// The whole text, such as "up to 3 workers, each with one unit of work; any combination of the
+/// faults", followed by the bounds.
 pub(crate) fn text(check: &JobCheck) -> String {
     let (jobs, workers) = (&check.plan.jobs, workers(check));
     let mut parts = vec![format!(
@@ -60,6 +66,8 @@ pub(crate) fn text(check: &JobCheck) -> String {
     parts.extend((!off.is_empty()).then(|| format!("NOT CHECKED: {}", joined(off, "and"))));
     parts.extend(jobs.design.bound().map(String::from));
     if check.conclusion() == Conclusion::Holds {
+        // Suggest another worker if the user has not set the number, and the search has not already
+        // covered more workers.
         let is_open =
             !jobs.has_exact_workers && workers == jobs.design.workers && workers < MAX_WORKERS;
         parts

@@ -1,4 +1,8 @@
-//! What each fault does to the jobs, as they are and with the fix.
+//! Builds the table that shows what each fault does to the jobs, as they are and with the fix.
+//!
+//! A *job* is the user's code, described in one line such as `on request: lock; write row; unlock`.
+//! The table has a row without a fault and a row for each fault. If there are several faults, its
+//! last row has all of them together. A *harm* is a kind of violation, such as a lost update.
 
 use fencepost_check::job::{JobCheck, JobRow, Violation};
 use fencepost_job_line::{Design, Fault, Job};
@@ -9,7 +13,7 @@ use indexmap::IndexSet;
 
 use crate::tables::harm_table::{AS_IT_IS, HarmCell, HarmRow, HarmTable};
 
-/// "the lock is lost".
+/// The heading of a row, such as "the lock is lost".
 pub(super) fn label(design: &Design, row: &JobRow) -> &'static str {
     match row.faults[..] {
         [] if design.jobs.iter().any(Job::takes_lock) => "the lock holds",
@@ -20,7 +24,8 @@ pub(super) fn label(design: &Design, row: &JobRow) -> &'static str {
     }
 }
 
-/// "safe", or "loses an update, deadlocks". A row that is not safe does not mention what else is undecided.
+/// The text of a cell, such as "safe" or "loses an update, deadlocks". A row that is not safe does
+/// not mention what else is undecided.
 pub(super) fn words(row: &JobRow) -> String {
     let words = |Violation { harm, execution }: &Violation| {
         Story::of(execution, *harm).map_or(harm.name(), |story| story.finding.words)
@@ -49,6 +54,8 @@ fn cell(row: &JobRow) -> HarmCell {
 /// Each row, and the same row with the fix. The row of all faults together is left out if it only repeats the other rows.
 pub(super) fn rows(check: &JobCheck) -> Vec<(&JobRow, Option<&JobRow>)> {
     let (own, fixed) = (&check.assessment.rows, &check.advice.with_fix.rows);
+    // Whether the last row, which has all faults, shows only violations that other rows show, and
+    // is undecided only if another row is undecided too.
     let adds_nothing = |rows: &[JobRow]| {
         rows.split_last().is_none_or(|(all, others)| {
             let is_known = |harm| others.iter().any(|row| row.violated().contains(harm));

@@ -1,4 +1,7 @@
 //! The warnings of a check of jobs.
+//!
+//! A *job* is the user's code, described in one line such as `on request: lock; write row; unlock`.
+//! The *named lock* is the model of a real lock that the user gives beside the jobs.
 
 use fencepost_check::job::JobCheck;
 use fencepost_job_line::Harm;
@@ -9,11 +12,13 @@ pub(crate) struct Warning<'a> {
     pub place: Place<'a>,
     /// The text of the warning, without a full stop.
     pub message: String,
+    /// The accepted violation that the warning is about, or `None` for a warning about the named
+    /// lock.
     pub harm: Option<Harm>,
 }
 
 impl Warning<'_> {
-    /// "file:line: message".
+    /// Formats the warning as "file:line: message".
     pub(crate) fn located(&self) -> String {
         format!("{}:{}: {}", self.place.0, self.place.1, self.message)
     }
@@ -37,7 +42,8 @@ pub(crate) fn all(check: &JobCheck) -> impl Iterator<Item = Warning<'_>> {
     }))
 }
 
-/// A warning that several variants share comes only once.
+/// The warnings of all checks, each with its check. A warning that several variants share is listed
+/// only once.
 pub(crate) fn distinct(checks: &[JobCheck]) -> Vec<(&JobCheck, Warning<'_>)> {
     let mut found = Vec::<(&JobCheck, Warning<'_>)>::new();
     for (check, warning) in checks

@@ -1,4 +1,9 @@
 //! Says for which numbers of clients a verdict holds, in a check that asks for any number.
+//!
+//! `--clients any` uses an *abstraction*, a simplified model whose proofs hold for any number of
+//! clients. It stores *views*, each of which is the global state together with a few clients, and a
+//! *join* combines views. If the abstraction does not prove a property, searches with fixed numbers
+//! of clients show how far the property holds. A *row* is the result for one property.
 
 use fencepost_check::{AbstractionFailure, CheckResult, ClientScope, PropertyResult};
 use fencepost_document::wording::{counted, grouped};
@@ -31,7 +36,8 @@ pub(crate) fn largest_proved(row: &PropertyResult) -> Option<usize> {
     (1..).take_while(|it| proved.contains(it)).last()
 }
 
-/// What is proved of an undecided property, and why no more is.
+/// Says for which numbers of clients an undecided property is proved, and why it is not proved for
+/// more.
 pub fn obstacle(row: &PropertyResult) -> Option<String> {
     let ClientScope::Undecided {
         proved,
@@ -42,6 +48,7 @@ pub fn obstacle(row: &PropertyResult) -> Option<String> {
         return None;
     };
     let numbers: Vec<_> = proved.iter().map(ToString::to_string).collect();
+    // Say "up to n" only if the proved numbers are exactly 1 to n.
     let proved = match largest_proved(row).filter(|it| *it == proved.len()) {
         Some(largest) => format!("up to {}", counted(largest, "client")),
         None => counted(numbers.join(", "), "client"),
@@ -67,7 +74,7 @@ pub fn obstacle(row: &PropertyResult) -> Option<String> {
     )))
 }
 
-/// The size of the abstraction, as a sentence, if there was one.
+/// The size of the abstraction as a sentence, or `None` if the abstraction was not searched.
 pub(crate) fn summary(check: &CheckResult) -> Option<String> {
     let all = check.any_clients.as_ref()?;
     let count = |number: u64| grouped(usize::try_from(number).unwrap_or(usize::MAX));

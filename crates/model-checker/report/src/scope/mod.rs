@@ -1,4 +1,5 @@
-//! What the verdicts assume and cover.
+//! The sentences of a report that say what its verdicts assume and what they cover, such as the
+//! faults, the bounds and the number of clients.
 
 pub(crate) mod assumptions;
 pub mod clients;

@@ -1,4 +1,9 @@
-//! What reports say about the pace of clients: what the proofs assume.
+//! Says what the proofs assume about the *pace* of clients, which is how long a step of a thread
+//! can take.
+//!
+//! A model counts time in *ticks*, unless it has real durations (`timing`). In *lockstep*, every
+//! thread that is ready takes exactly one step per tick. A thread *can stall* if it can be delayed
+//! for any time before each step. A *handler* is client code that runs when a notification arrives.
 
 use fencepost_check::{CheckResult, PropertyResult};
 use fencepost_document::duration;
@@ -7,11 +12,13 @@ use fencepost_search::Steps;
 use fencepost_semantics::fairness::idle_handlers_fact;
 use indexmap::IndexSet;
 
-/// For a sweep of a model that asks for lockstep.
+/// The sentence that `sweep` prints for a model that asks for lockstep.
 pub const ASSUMES_LOCKSTEP: &str = "The model assumes lockstep: every thread that is ready takes exactly one step per tick.";
 
 /// The bounds on the length of a step that the proofs need, as phrases.
 pub(crate) fn assumed(check: &CheckResult) -> Vec<String> {
+    // Proofs are made in the version of the model in which a step may take less than a tick, unless
+    // the model asks for lockstep.
     let program = &Steps::Faster.of(&check.plan.model.program);
     let threads = || program.threads.keys();
     let bounds = IndexSet::<_>::from_iter(threads().map(|it| step_bound(program, it)));
@@ -34,12 +41,14 @@ pub(crate) fn assumed(check: &CheckResult) -> Vec<String> {
     phrases
 }
 
-/// "at most one tick"; `None` if the thread can have any pace.
+/// How long a step of the thread takes, such as "at most one tick". `None` if the thread can have
+/// any pace.
 fn step_bound(program: &Program, thread: ThreadId) -> Option<String> {
     let can_stall = program.can_stall(thread);
     if let Some(timing) = &program.timing {
         return (!can_stall).then(|| format!("at most {}", duration::format(timing.step)));
     }
+    // The first flag says whether the thread can take several steps in one tick.
     let bound = match (program.can_step_again(thread, None), can_stall) {
         (true, false) => "at most one tick",
         (false, false) => "exactly one tick (lockstep)",
@@ -49,7 +58,7 @@ fn step_bound(program: &Program, thread: ThreadId) -> Option<String> {
     Some(bound.to_owned())
 }
 
-/// Whether a thread waits for something, and cannot be late when that has come.
+/// Whether a thread waits for something, and cannot be delayed once the wait is over.
 fn reacts_at_once(program: &Program, thread: ThreadId) -> bool {
     let waits = |line: &Instruction| match line {
         Instruction::Wait { most, .. } => most.is_some(),

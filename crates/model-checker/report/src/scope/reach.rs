@@ -1,9 +1,14 @@
 //! How far the searches of a check went, and hence what its verdicts cover.
+//!
+//! A *schedule* is one possible execution. A *bound* is a limit in the model on what is searched,
+//! whereas a *limit*, such as a timeout, *cuts off* a search before it is complete. The *closing
+//! block* is the summary at the end of a report.
 
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, RuntimeError};
 use fencepost_search::{Limit, Stop, Verdict};
 
-/// Whether the closing block states the bounds. The block of a failure claims no proof, so its bounds stay beside the verdicts.
+/// Whether the closing block states the bounds. The block of a failed check does not claim any
+/// proof, so its bounds are printed beside the verdicts instead.
 pub(crate) fn has_bounds(check: &CheckResult) -> bool {
     check.conclusion() != Conclusion::Fails
 }
@@ -12,12 +17,17 @@ pub(crate) fn has_bounds(check: &CheckResult) -> bool {
 #[derive(Clone, Copy)]
 enum Reach<'a> {
     ModelError(&'a RuntimeError),
+    /// A limit stopped the check after the searches for the safety properties had ended.
     CutOffAfterSafety(Limit),
     CutOff(Limit),
     NoProperty,
+    /// Some properties were skipped, because the check had already failed.
     EndedAfterFailure,
+    /// The search finished, but some verdict is still unknown.
     Undecidable,
+    /// Each search stopped early, because all its properties had a verdict.
     Answered,
+    /// Every execution within the bounds was explored.
     EverySchedule,
 }
 

@@ -4,7 +4,7 @@ use fencepost_output::colour::Tone;
 use fencepost_output::terminal::wrapped;
 use fencepost_trace::escape::printable;
 
-/// The heading of the column for a design without a rule or an edit.
+/// The heading of the column for the design that was checked, without any fix.
 pub(crate) const AS_IT_IS: &str = "As it is";
 
 /// A table with a row for each fault, and a column for the checked design and for its fix. Its texts are not escaped.
@@ -31,7 +31,8 @@ pub(crate) struct HarmCell {
 }
 
 impl HarmTable {
-    /// The headings, after an empty one for the faults, and then each row.
+    /// The table as lines of cells. The first line has the headings, after an empty heading for the
+    /// column of faults.
     pub(crate) fn lines(&self) -> Vec<Vec<&str>> {
         let headings = self.headings.iter().map(String::as_str);
         let mut lines = vec![Vec::from_iter([""].into_iter().chain(headings))];

@@ -1,4 +1,8 @@
 //! The layout of a table with a row per variant, a column per property, and a symbol in each cell.
+//!
+//! A *variant* is a named set of a model's settings. A column is only two characters wide, so the
+//! headings are *staggered*: each property's name has a line of its own and starts above its
+//! column.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -12,7 +16,8 @@ use crate::closing::verdict::VERDICTS;
 /// A longer variant name gets a line of its own.
 const MAX_NAME_WIDTH: usize = 32;
 
-/// `cell` gets the index of a name, and returns text that is two characters wide.
+/// Renders the table. `cell` gets the index of a name and a property, and must return text that is
+/// two characters wide.
 pub(crate) fn render(
     names: &[String],
     columns: BTreeSet<PropertyId>,
@@ -34,7 +39,7 @@ pub(crate) fn render(
     text
 }
 
-/// The column at which the text beside the names starts.
+/// The column at which the text beside the names starts. A name has two spaces on each side.
 pub(crate) fn margin(names: &[String]) -> usize {
     let widths = names.iter().map(|it| display_width(it));
     4 + widths
@@ -68,7 +73,8 @@ pub(crate) fn symbol(verdict: &str) -> String {
     matching.map(|(_, symbol)| symbol).collect()
 }
 
-/// Explains the used symbols, which are verdicts or among `others`.
+/// Explains the symbols that occur in `used`. `others` has the meaning and the symbol of each entry
+/// that is not a verdict.
 pub(crate) fn legend(used: &str, others: &[(&str, char)]) -> String {
     const NO_BREAK: &str = "\u{a0}";
     let entries: Vec<_> = VERDICTS

@@ -1,4 +1,5 @@
-//! The variants of a model in words: one line for each, and what all their proofs assume.
+//! Lists the results of a model's variants in words, with one line for each variant, and says what
+//! all their proofs assume. A *variant* is a named set of settings in the model file.
 
 use fencepost_check::CheckResult;
 use fencepost_output::colour::Paint;
@@ -28,7 +29,8 @@ pub(crate) fn render(variants: &[&CheckResult], paint: Paint) -> String {
     text
 }
 
-/// What the proofs assume in every variant that corrupts no data.
+/// The assumptions that the proofs of all variants share, leaving out the variants in which data is
+/// corrupted.
 pub(crate) fn shared_assumptions(variants: &[&CheckResult]) -> Option<String> {
     let mut each = variants.iter().filter_map(|variant| assumed(variant));
     let mut shared = each.next()?;

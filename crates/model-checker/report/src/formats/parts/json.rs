@@ -24,6 +24,7 @@ pub(crate) fn error_view<'a>(error: &'a SpecError, path: &'a [String]) -> ErrorV
     }
 }
 
+/// The name of a status in the JSON report.
 pub(crate) fn standing(standing: Status) -> &'static str {
     match standing {
         Status::Good => "good",

@@ -1,4 +1,5 @@
-//! The class of a JUnit case, and the cases that are not about a property.
+//! The parts of the JUnit report that models and jobs share: the class name of a test case, and the
+//! test cases that are not about a property.
 
 use fencepost_loader::{Override, jobs};
 use fencepost_output::test_suite::{Outcome, Problem};
@@ -7,6 +8,7 @@ use fencepost_trace::escape::printable;
 use crate::Results;
 use crate::closing::{omissions, warning};
 
+/// The outcome of a check to which no property applies.
 pub(crate) fn empty_check(message: &str) -> Outcome {
     Outcome::Error(Problem {
         kind: "empty check".to_string(),
@@ -15,7 +17,8 @@ pub(crate) fn empty_check(message: &str) -> Outcome {
     })
 }
 
-/// `denied` is the check, if its warnings fail it.
+/// The outcome of the test case for warnings, or `None` if there are no warnings. `denied` has the
+/// check's results if `--deny-warnings` makes the warnings fail it.
 pub(crate) fn of_warnings(
     warnings: impl Iterator<Item = String>,
     denied: Option<Results<'_>>,
@@ -31,6 +34,7 @@ pub(crate) fn of_warnings(
     (!text.is_empty()).then_some(Outcome::Passed(text))
 }
 
+/// The outcome for an incomplete model, or `None` if the model does not leave anything out.
 pub(crate) fn omitted(check: Results<'_>) -> Option<Outcome> {
     Some(Outcome::Error(Problem {
         kind: "omission".to_owned(),
@@ -39,7 +43,8 @@ pub(crate) fn omitted(check: Results<'_>) -> Option<Outcome> {
     }))
 }
 
-/// "study-guide.fenced", followed by overrides. The lines of `--job` are left out, so that an edit of a job keeps its cases.
+/// The class name, such as "study-guide.fenced", followed by the settings from the command line.
+/// The lines of `--job` are left out, so that the test cases keep their names when a job is edited.
 pub(crate) fn class(suite: &str, variant: Option<&str>, overrides: &[Override]) -> String {
     let variant = variant.map(|name| format!(".{name}"));
     let set = overrides.iter().filter(|set| set.key() != jobs::JOBS);

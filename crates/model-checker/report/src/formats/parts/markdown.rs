@@ -1,4 +1,7 @@
 //! The tables, blocks and escapes of the Markdown report.
+//!
+//! A *block* is the result of a check or a property, with fields such as `Cause` and `Fix`. A
+//! *problem* is a property that does not pass.
 
 use std::fmt::Write as _;
 
@@ -14,7 +17,8 @@ pub fn code_block(text: &str) -> String {
     lines.map(|it| it.trim_end().to_owned() + "\n").collect()
 }
 
-/// The heading of a file and the table of its variants. Each row has three cells, and then the groups of its verdicts.
+/// The heading of a file and the table of its variants. Each row has the cells for the first three
+/// columns, and the lines of the column `Verdicts`.
 pub(crate) fn variants(
     name: &str,
     origin: &str,
@@ -40,6 +44,7 @@ pub(crate) fn variants(
     table
 }
 
+/// The table of what each fault does to the data, between its assumptions and its hint.
 pub(crate) fn harm_table(harms: &HarmTable) -> String {
     let paragraph = |text: &Option<String>| {
         String::from_iter(text.iter().map(|text| format!("\n{}\n", prose(text))))
@@ -102,6 +107,7 @@ pub(crate) fn prose(text: &str) -> String {
     if text.contains("``") || text.matches('`').count() % 2 == 1 {
         return escaped(text);
     }
+    // Splitting at backticks gives prose and code in turn. Markdown is escaped only in the prose.
     let parts = text
         .split('`')
         .zip([escaped, printable].into_iter().cycle());

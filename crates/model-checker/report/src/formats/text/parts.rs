@@ -1,4 +1,7 @@
 //! The paragraphs that the text reports on a configuration and on a variant have in common.
+//!
+//! A model with real durations is searched by the *zone engine*. It stores *zones*, which are sets
+//! of states that differ only in their times.
 
 use fencepost_check::CheckResult;
 use fencepost_document::wording::{counted, grouped};
@@ -15,7 +18,8 @@ pub(super) fn empty_check(check: &CheckResult, indent: &str, options: &ReportOpt
     check.empty_check().map(error).unwrap_or_default()
 }
 
-/// "3,179 states". Counts are approximate after a cut-off, because they depend on thread timing.
+/// The size of the search, as in "3,179 states". If a limit has stopped the search, the count is
+/// approximate, because it depends on the timing of threads.
 pub(super) fn stored(check: &CheckResult) -> String {
     let about = check.cut_off().map_or("", |_| "about ");
     let unit = match check.plan.model.program.timing {
