@@ -1,4 +1,8 @@
-//! Ends the replays of long counterexamples at a timeout or an interrupt.
+//! Confirms the counterexamples of a search, within the time limit.
+//!
+//! To *confirm* a counterexample is to replay it and to check independently that it violates its
+//! property. The replay of a very long counterexample can take a long time, so a timeout or an
+//! interrupt must be able to end it.
 
 use fencepost_semantics::property::CheckId;
 use web_time::Instant;
@@ -6,8 +10,8 @@ use web_time::Instant;
 use crate::cancel::{Deadline, GRACE};
 use crate::{Counterexample, Findings, Limit, Limits, Stop, Undecided};
 
-/// A confirmation may use this fraction of the time that is left. The rest is for the report, which replays the
-/// counterexample again and cannot be interrupted.
+/// A confirmation may use the time that is left, divided by this number. The rest is for the
+/// report, which replays the counterexample again and cannot be interrupted.
 const SHARE: u32 = 4;
 
 /// Calls `confirm` for each counterexample. A counterexample whose replay takes too long is dropped, and its property
@@ -33,6 +37,8 @@ pub fn confirm_in_time<E>(
             ..Limits::default()
         };
         let deadline = Deadline::new(&own, Instant::now()).with_grace(GRACE);
+        // After an interrupt has ended one replay, the remaining counterexamples are dropped. After
+        // a timeout, each of them still gets its own attempt.
         let replayed = if was_interrupted {
             Err(Limit::Interrupted)
         } else {
@@ -46,6 +52,8 @@ pub fn confirm_in_time<E>(
             Err(limit) => {
                 was_interrupted = limit == Limit::Interrupted;
                 findings.undecided.insert(property, Undecided::NotRebuilt);
+                // The searches themselves had finished, so the verdicts of the other properties
+                // stay valid.
                 if findings.limit().is_none() {
                     findings.finished = findings.asked;
                     let timeout = limits.time.filter(|_| !was_interrupted);

@@ -1,4 +1,7 @@
 //! [`Counterexample`]: the path to a violation.
+//!
+//! The counterexample to a liveness property, such as "a waiting client eventually gets the lock",
+//! is a *lasso*: a path that ends in a cycle, which repeats forever.
 
 use fencepost_semantics::choice::Choice;
 use serde::{Deserialize, Serialize};

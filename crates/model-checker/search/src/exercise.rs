@@ -1,4 +1,13 @@
-//! Whether real executions show that a proof about other executions is not vacuous.
+//! Decides whether a proof that was found in a simplified model is meaningful for the real model.
+//!
+//! The simplified model has more executions than the real model, so its proofs are valid. But a
+//! proof is *vacuous* if the situation that the property is about never arises, and that situation
+//! might arise only in the additional executions. Real executions must therefore *exercise* the
+//! proof, which means that they reach that situation.
+//!
+//! The *trigger* of a property is the event that a violation needs, such as a write. *Coverage*
+//! records which code has run. An *access* is a read, a write or an effect at one place in the
+//! code.
 
 use fencepost_language::analysis::constants::{Access, accesses};
 use fencepost_language::program::{Instruction, Program};
@@ -7,8 +16,9 @@ use fencepost_semantics::property::{CheckSet, Property};
 
 use crate::findings::Findings;
 
-/// Whether a search of the model, however incomplete, has seen all that the judgement of these proofs depends on: the
-/// triggers and subjects of the properties, and each write and effect that the coverage of the proofs has.
+/// Whether a search of the real model, however incomplete, has seen everything that is needed to
+/// call these proofs not vacuous: the triggers and subjects of the properties, and each write and
+/// effect that has run according to `of_proof`.
 pub(crate) fn exercises(
     model: &Program,
     real: &Findings,
@@ -20,6 +30,8 @@ pub(crate) fn exercises(
     };
     let has_each_access = || {
         let executed = accesses(&coverage.executed(model));
+        // If a holder of the lock has made the access in the proof, a holder must have made it in
+        // the real search too.
         let is_executed = |access: &Access| {
             executed.iter().any(|own| {
                 (own.client, own.code, own.pc) == (access.client, access.code, access.pc)
@@ -30,6 +42,8 @@ pub(crate) fn exercises(
         let possible = accesses(&of_proof.executed(model));
         (possible.iter()).all(|access| is_read(access) || is_executed(access))
     };
+    // If a client's belief that it holds the lock always ends in the step in which it begins, no
+    // state shows that belief, and the proof of `belief-overlap` says nothing about it.
     let has_instant_section = || {
         proved.contains(Property::BeliefOverlap)
             && coverage.pruned(model).instant_section().is_some()

@@ -1,4 +1,7 @@
 //! [`Failure`]: an error that ends a search.
+//!
+//! A *peer* is another process of a search that is distributed over several machines. *Stopped
+//! time* is an error in which the model can take steps forever without letting time pass.
 
 use std::fmt;
 

@@ -6,7 +6,7 @@ use fencepost_memory::{can_allocate, resident};
 
 use super::{Limit, Limits};
 
-/// The limit that `bytes` more would exceed.
+/// Returns the limit that an allocation of `bytes` more would exceed, if there is such a limit.
 pub fn lacks(limits: &Limits, bytes: usize) -> Option<Limit> {
     let needed = || resident().unwrap_or(0).saturating_add(bytes);
     match limits.memory {
@@ -21,7 +21,7 @@ pub struct MemoryGuard {
     calls: AtomicUsize,
 }
 
-/// States between checks; they take a few megabytes.
+/// The number of states between two checks of the memory. This many states take a few megabytes.
 const PROBE_INTERVAL: usize = 256;
 
 impl MemoryGuard {

@@ -1,4 +1,7 @@
 //! Options for symmetry reduction. They change state counts, never verdicts.
+//!
+//! If two states differ only in the names of identical clients or servers, *symmetry reduction*
+//! searches only one of them.
 
 /// The symmetry reductions to apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,4 +1,7 @@
 //! Estimates what makes a state space large, and which smaller configurations would shrink it most.
+//!
+//! A *slot* is one variable of the compiled model's state. The estimate counts the values that each
+//! slot takes in random walks through the model.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -26,6 +29,8 @@ impl Size {
     /// Samples this many states. `None` if the model cannot be compiled within the limits.
     pub fn estimate(task: &Task, states: usize, limits: &Limits) -> Option<Size> {
         let system: Arc<dyn NextState> = Arc::new(compile(&task.program, task.asked, limits)?);
+        // This slot only records which properties were violated, and is not a variable of the
+        // model.
         let violated = system.violated().map(usize::from);
         let slots = system
             .slots()

@@ -18,12 +18,13 @@ static SEEN: AtomicUsize = AtomicUsize::new(1);
 /// Bytes that each thread must be able to allocate.
 const SHARE: usize = 8 << 20;
 
-/// Checks that `count` threads can run and allocate at once. A failure while spawning the real
-/// workers would leave the earlier ones waiting.
+/// Checks that `count` threads can run and allocate at the same time. A failure while spawning the
+/// real workers would leave the workers that had already started waiting.
 pub(crate) fn check(count: usize) -> Result<(), Failure> {
     if count <= SEEN.load(Ordering::Relaxed) {
         return Ok(());
     }
+    // Each test thread keeps its memory and waits at this lock until all threads have started.
     let gate = RwLock::new(());
     let all_run = thread::scope(|scope| {
         let closed = gate.write();
@@ -60,6 +61,7 @@ fn reserve(bytes: usize) -> Option<Vec<u8>> {
     reserved.ok().map(|()| memory)
 }
 
+/// The error for `count` threads that cannot be started.
 pub(crate) fn refused(count: usize) -> Failure {
     let what = match count {
         1 => "the search thread".to_string(),
@@ -72,7 +74,8 @@ pub(crate) fn refused(count: usize) -> Failure {
     Failure::new(Cause::Start, message)
 }
 
-/// How long a thread polls before it sleeps. Waking it takes about as long as a small level of a search.
+/// How long a thread polls before it sleeps. Waking a thread takes about as long as searching a
+/// small level, which is the set of states at one distance from the initial state.
 const BUSY_WAIT: Duration = Duration::from_millis(2);
 
 /// Repeats an attempt for a short time, and lets other threads run in between.
@@ -101,7 +104,7 @@ pub(crate) fn each<T: Send, R: Send>(
     map(usize::MAX, items, work)
 }
 
-/// As [`each`], on at most this many threads, which take the items in order.
+/// Works like [`each`], but on at most this many threads, which take the items in order.
 pub(crate) fn map<T: Send, R: Send>(
     threads: usize,
     items: impl IntoIterator<Item = T>,

@@ -1,4 +1,11 @@
-//! Which properties share a search.
+//! Decides which properties are checked together in one search.
+//!
+//! A *monitor* is the state that is added to the model to detect the violations of a property, and
+//! its *slots* are its variables. Each further slot can multiply the number of states, so
+//! properties are grouped by the slots that they need. A *lasso* is the counterexample to a
+//! liveness property: a path that ends in a cycle, or *loop*. An *acceptance condition* describes
+//! the cycles that violate a property. With *client symmetry*, states that differ only in the names
+//! of clients are stored once.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -11,8 +18,9 @@ fn monitors(program: &Arc<Program>, asked: impl IntoIterator<Item = CheckId>) ->
     Monitors::new(program, CheckSet::from_iter(asked))
 }
 
-/// The safety property with the largest monitor, and those that add nothing to it. Liveness
-/// properties come last, and share their monitors.
+/// Returns the safety property with the largest monitor, and the safety properties that do not add
+/// a slot to it. Liveness properties come last: they are returned, all together, when no safety
+/// property is left.
 pub(super) fn with_one_monitor(program: &Arc<Program>, asked: CheckSet) -> CheckSet {
     let slots = |one, other| monitors(program, [one, other]).slots().len();
     let mut safety = Vec::from_iter(asked.iter().filter(|id| !id.is_liveness()));
@@ -23,8 +31,9 @@ pub(super) fn with_one_monitor(program: &Arc<Program>, asked: CheckSet) -> Check
     asked.filter(|id| !id.is_liveness() && slots(first, id) == slots(first, first))
 }
 
-/// The properties whose lassos can be built with that of `first`. The state of a further monitor
-/// would have to repeat too, which would make a lasso longer and dependent on what else is checked.
+/// Returns the properties whose lassos can be built in the same search as the lasso of `first`. The
+/// state of a further monitor would have to repeat too, which would make a lasso longer and
+/// dependent on what else is checked.
 pub(super) fn with_same_lassos(
     program: &Arc<Program>,
     first: CheckId,
@@ -33,6 +42,8 @@ pub(super) fn with_same_lassos(
     let (own, mut group) = (monitors(program, [first]), CheckSet::from_iter([first]));
     for id in asked.iter() {
         let all = monitors(program, group.iter().chain([id]));
+        // `lacks_loops` means that the properties together need more bits than an acceptance
+        // condition has.
         if !all.lacks_loops()
             && all.slots() == own.slots()
             && all.slots() == monitors(program, [id]).slots()
@@ -43,7 +54,8 @@ pub(super) fn with_same_lassos(
     group
 }
 
-/// Whether a search with client symmetry can only rule out the loops of these properties.
+/// Whether the loops of these properties depend on the names of clients. A search with client
+/// symmetry can then rule such loops out, but cannot confirm them.
 pub(super) fn needs_names(program: &Arc<Program>, asked: CheckSet) -> bool {
     let monitors = monitors(program, asked.iter());
     !monitors.relaxed_acceptance().is_empty()

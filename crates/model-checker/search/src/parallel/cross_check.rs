@@ -1,4 +1,8 @@
-//! How often tests recompute a state's successors without the transition cache and compare them.
+//! Selects the states whose successors are *cross-checked*: computed a second time without the
+//! cache of transitions, and compared with the cached result.
+//!
+//! This is a test of the cache. Unit tests check every state, other builds with debug assertions
+//! check one state in 64, and a release build normally does not check any state.
 
 use std::cell::Cell;
 
@@ -19,6 +23,7 @@ pub fn cross_checked<T>(search: impl FnOnce() -> T) -> T {
 /// Selects the states that one worker cross-checks.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct CrossCheck {
+    /// One state in this many is checked.
     period: u8,
     position: u8,
 }

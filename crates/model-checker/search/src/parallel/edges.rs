@@ -1,4 +1,7 @@
 //! The edges of a graph, in compressed sparse row format.
+//!
+//! The edges of all nodes are in one vector, ordered by their source node. A second vector says
+//! where the edges of each node end.
 
 use prefetch_index::prefetch_index;
 
@@ -13,9 +16,11 @@ pub(super) struct Edges<T> {
 }
 
 impl<T: Copy + Default> Edges<T> {
-    /// Adds at most [`BATCH`] nodes. Each edge comes with the position of its source among them.
+    /// Adds the next `nodes` nodes, which are at most [`BATCH`]. Each edge comes with the index of
+    /// its source among these new nodes.
     pub(super) fn add(&mut self, nodes: usize, edges: &[(usize, T)]) -> Result<(), Limit> {
-        // A counting sort by source.
+        // This is a counting sort by source. `places` first counts the edges of each node, and then
+        // holds the position for the node's next edge.
         let (mut places, mut end) = ([0; BATCH], self.edges.len());
         edges.iter().for_each(|(from, _)| places[*from] += 1);
         for place in &mut places[..nodes] {

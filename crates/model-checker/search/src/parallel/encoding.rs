@@ -1,4 +1,8 @@
 //! The two ways in which a store turns a state into a [`Root`] and back: a [`Tree`], or a [`Flat`] table.
+//!
+//! The *store* is the set of visited states, and a *root* is the 64-bit number that stands for a
+//! state in it. A tree splits a state into parts and stores each distinct part once, which saves
+//! memory. A flat table stores whole states, which needs fewer lookups.
 
 use super::columns::Columns;
 use super::flat::{self, Flat};
@@ -43,7 +47,7 @@ impl Encoding {
         }
     }
 
-    /// Encodes states.
+    /// Encodes states, and adds whatever is new to the tables.
     pub(super) fn intern<'a>(
         &self,
         states: States<'_>,

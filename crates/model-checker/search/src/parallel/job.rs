@@ -1,4 +1,10 @@
-//! The context that all workers of a process share: model, state layout, plan, transition cache and budget.
+//! A [`Job`] is the context that all threads of one search share within a process. It has nothing
+//! to do with the option `--job`.
+//!
+//! The *goal* says when the search may end, and the *budget* has its limits. A state is *packed*
+//! into as few bits as possible. Under *symmetry*, states that differ only in the names of clients
+//! or servers count as the same state, and only one *representative* of them is stored. The *plan*
+//! says how the successors of a state are computed, with the help of the cache of transitions.
 
 use std::sync::Arc;
 
@@ -42,7 +48,8 @@ impl From<&Arc<Compiled>> for Model {
     }
 }
 
-/// [`Job::new`] derives all of it from the model, the limits and the goal.
+/// Everything that the threads of a search share. [`Job::new`] derives all of it from the model,
+/// the limits and the goal.
 #[derive(Debug)]
 pub(crate) struct Job {
     // What is asked.

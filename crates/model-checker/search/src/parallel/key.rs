@@ -1,4 +1,12 @@
-//! Keys of the transition cache: the bits of a read set, rotated so that they fill few words.
+//! Builds the keys of the transition cache.
+//!
+//! The effect of a group of transitions depends only on the bits of the state that the group reads,
+//! its *read set*. These bits are the key under which the effect is cached. They are spread over
+//! several 64-bit words of the state, so the bits of each word are rotated into a free position of
+//! the key, which then fills few words.
+//!
+//! The *coarse* copy of a state says of each timer only whether it runs. A key can take bits from
+//! that copy too.
 
 use fencepost_document::collections::OrderBy;
 
@@ -11,7 +19,8 @@ pub(super) struct Key {
     used: Vec<u64>,
 }
 
-/// The bits that one word of the state contributes. Pieces do not overlap, so keys lose nothing.
+/// The bits that one word of the state contributes: word `from` is masked, rotated left, and put
+/// into word `to` of the key. Pieces do not overlap, so a key does not lose any information.
 #[derive(Clone, Copy, Debug)]
 struct Piece {
     from: usize,
@@ -23,10 +32,13 @@ struct Piece {
 }
 
 impl Key {
+    /// `mask` has the bits of the read set, for each word of the state.
     pub(super) fn new(mask: &[u64]) -> Key {
         let (mut pieces, mut used) = (Vec::new(), vec![0]);
         let mut words: Vec<_> = mask.iter().copied().enumerate().collect();
         words.retain(|(_, mask)| *mask != 0);
+        // Place the words with the most bits first. Each goes into the first word of the key in
+        // which some rotation fits, with the rotation that gives the smallest number.
         words.order_by(|(_, mask)| mask.count_zeros());
         for (from, mask) in words {
             let place = |(to, used): (usize, &u64)| {
@@ -57,7 +69,8 @@ impl Key {
         (self.used.len() == 1).then(|| self.used[0])
     }
 
-    /// Writes the keys of the selected states, by their positions in the selection. The mask continues in `coarse`.
+    /// Writes the keys of the selected states, by their positions in the selection. The words of
+    /// the mask beyond the length of a state refer to `coarse`.
     #[inline]
     pub(super) fn write(
         &self,

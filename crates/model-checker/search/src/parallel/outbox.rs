@@ -1,18 +1,23 @@
 //! Collects the successors that other processes of a cluster own.
+//!
+//! A *cluster* is a search that is distributed over several processes, and each state is *owned* by
+//! one of them. A *worker* thread that computes a successor with another owner keeps it here until
+//! it is sent.
 
 use fencepost_dataflow::Payload;
 
 use super::Job;
 use super::transitions::Transitions;
 
-/// Concatenated states, by the faults of their transition.
+/// The list at index n has the packed states, one after another, that were reached by a transition
+/// with n faults.
 type Lists = Vec<Vec<u64>>;
 
 /// One worker's successors that other processes own.
 #[derive(Debug)]
 pub(super) struct Outbox {
     process: usize,
-    /// For each process.
+    /// The states to send, for each process.
     states: Vec<Lists>,
     /// The transitions of a batch that stay in this process, and their indices.
     own: (Transitions, Vec<usize>),
@@ -27,7 +32,7 @@ impl Outbox {
         }
     }
 
-    /// Takes the targets that other processes own, and returns the remaining transitions.
+    /// Keeps the target states that other processes own, and returns the remaining transitions.
     pub(super) fn route(&mut self, job: &Job, all: &Transitions) -> &Transitions {
         let (own, indices) = &mut self.own;
         indices.clear();
@@ -41,7 +46,8 @@ impl Outbox {
         own
     }
 
-    /// Turns its states into messages for their processes.
+    /// Turns the collected states into messages, each with the number of the process that receives
+    /// it.
     pub(super) fn drain_into(&mut self, outgoing: &mut Vec<(usize, Payload)>) {
         for (process, lists) in self.states.iter_mut().enumerate() {
             for (faults, list) in (0..=u8::MAX).zip(lists) {

@@ -1,6 +1,7 @@
 //! A per-state array whose pages are allocated on first write, so that sparse use is cheap.
 //! Unwritten entries read as the default.
 
+/// The number of entries in a page.
 const PAGE: usize = 64;
 
 #[derive(Debug)]

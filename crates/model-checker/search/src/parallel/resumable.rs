@@ -1,4 +1,9 @@
 //! [`Resumable`]: a search in one process that can be continued after it has used up the states that it was allowed.
+//!
+//! The *exploration* visits the states, and can be suspended so that another search can run. A
+//! *lasso* is the counterexample to a liveness property: a path that ends in a cycle. The search
+//! looks for lassos during the exploration too, because a lasso can end it early. The *goal* says
+//! when the search may end.
 
 use std::sync::Arc;
 
@@ -44,10 +49,14 @@ impl Resumable {
         Some(self)
     }
 
+    /// Explores until the search ends or is suspended.
     pub(crate) fn run(mut self) -> Result<Outcome, Failure> {
+        // `result` says whether the lassos found so far allow the search to end. The callback stops
+        // the exploration in that case, and at an error.
         let (job, mut result) = (&self.job, Ok(false));
         self.exploration = self.exploration.run(job, None, None, &mut |store, edges| {
-            // Without the log, each look covers all states again.
+            // Without the log of edges, each look for lassos covers all states again, so the next
+            // look waits until the number of states has doubled.
             if edges.is_some() || store.len() >= 2 * self.examined {
                 self.examined = store.len();
                 result = job.find_early_lassos(store, edges, &mut self.loops);
@@ -58,6 +67,9 @@ impl Resumable {
         let summary = self.exploration.summary();
         summary.count_since(&self.counted);
         let findings = job.sum_up(&summary);
+        // A search that has stopped early can only go on if it has not found anything: a lasso, a
+        // failed assumption of the compiler (`is_void`), a violation of safety (`first`), or an
+        // error.
         let has_news = has_loops
             || job.is_void()
             || !summary.first.is_empty()

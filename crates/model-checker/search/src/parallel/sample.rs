@@ -1,4 +1,7 @@
 //! Estimates how many values each slot takes, from seeded random walks.
+//!
+//! A *slot* is one variable of a state. The estimate is used to tell the user what makes a search
+//! large. The walks are pseudo-random, so the result is the same in every run.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -35,6 +38,8 @@ pub(crate) fn slot_values(
         let _ = job.budget.deadline().run(|| {
             for step in 1..=steps {
                 cancel::checkpoint();
+                // `None` restarts the walk: after an error, at the end of a walk, or in a state
+                // without successors.
                 let all = expander
                     .concrete(&state)
                     .ok()
@@ -51,6 +56,7 @@ pub(crate) fn slot_values(
         });
     }
     let mut values: Vec<_> = seen.iter().map(BTreeSet::len).collect();
+    // The parts describe what a tick does, so their plain slots are taken to be countdowns.
     for slot in system.parts().iter().flat_map(|part| &part.slots) {
         let (slot, last) = (usize::from(*slot), seen[usize::from(*slot)].last());
         if system.slots()[slot].meaning == SlotType::Plain {

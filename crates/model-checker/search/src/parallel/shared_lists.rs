@@ -1,4 +1,7 @@
 //! Interned lists that threads share. The lists are few and read often, so each thread reads its own copy, without a lock.
+//!
+//! To *intern* a list is to store it once and to refer to it by a number. All lists are
+//! concatenated, and a list's number is its *start*, the index of its first element.
 
 use std::collections::HashMap;
 use std::ops::Deref;
@@ -9,7 +12,7 @@ use foldhash::fast::FixedState;
 use super::word::hash;
 use crate::threads::lock;
 
-/// The start of the list `[0]`. All other lists have greater starts, and none has the start 0.
+/// The start of the list `[0]`. All other lists have greater starts, so no list has the start 0.
 pub(super) const ZERO_LIST: u32 = 1;
 
 /// Dereferences to the concatenation of the lists as of the last [update](SharedLists::update). Clones share the lists.
@@ -37,7 +40,8 @@ impl<T: Copy + Default + Eq + Into<u64>> SharedLists<T> {
         SharedLists { shared, copy }
     }
 
-    /// Returns the start of a list.
+    /// Returns the start of a list, and adds the list if it is new. If two different lists have the
+    /// same hash, the second list is stored again each time.
     pub(super) fn intern(&self, list: &[T]) -> u32 {
         let hash = hash(list.iter().copied().map(Into::into));
         let shared = &mut *lock(&self.shared);

@@ -1,4 +1,8 @@
-//! Read-only view of the store while nothing is explored. Every state has a unique number; the numbering has gaps.
+//! A read-only view of the visited states, for use while the exploration is not running.
+//!
+//! The *store* of visited states is divided into *shards*, which are hash tables. It holds each
+//! state as a *root*, a compressed 64-bit form. This view gives each state a unique number, which
+//! is its position in the shards laid end to end. Empty positions leave gaps in the numbering.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -19,7 +23,8 @@ pub(super) struct Space {
 }
 
 impl Space {
-    /// Takes the shards, unless the state numbers overflow.
+    /// Moves the shards out of the store. Returns `None` if the state numbers would not fit in 32
+    /// bits.
     pub(super) fn new(job: &Arc<Job>, store: &mut Store) -> Option<Space> {
         let (mut bases, mut end) = (vec![0], 0);
         for shard in &store.shards {
@@ -39,7 +44,7 @@ impl Space {
         })
     }
 
-    /// Returns the shards, so that the exploration can go on.
+    /// Moves the shards back into the store, so that the exploration can go on.
     pub(super) fn restore(self, store: &mut Store) {
         store.shards.extend(self.shards.into_iter().map(Mutex::new));
     }
@@ -49,7 +54,7 @@ impl Space {
         self.bases.last().copied().unwrap_or(0)
     }
 
-    /// The root of a state, if one has this number.
+    /// The root of the state with this number, if there is such a state.
     #[inline]
     pub(super) fn root(&self, number: u32) -> Option<Root> {
         let shard = self.bases.partition_point(|base| *base <= number) - 1;
@@ -61,7 +66,8 @@ impl Space {
         Some(self.encoding.state(self.root(number)?))
     }
 
-    /// Visits the index and the number of each root that is stored, in order.
+    /// For each of `roots` that is stored, in order, calls `visit` with its index in `roots` and
+    /// the number of its state.
     #[inline]
     pub(super) fn numbers(&self, roots: &[Root], mut visit: impl FnMut(usize, u32)) {
         let mut queries = Vec::with_capacity(roots.len());
@@ -77,7 +83,8 @@ impl Space {
         }
     }
 
-    /// The number of a packed representative.
+    /// The number of a packed state, which must be the representative that is stored for its
+    /// symmetric states.
     pub(super) fn find(&self, scratch: &mut Scratch, state: &[u64]) -> Option<u32> {
         let mut found = None;
         let roots = self.encoding.find(States::Concatenated(state), scratch);

@@ -1,4 +1,6 @@
 //! Operations on 64-bit words.
+//!
+//! A *slot* is one 16-bit variable of an unpacked state.
 
 use wide::{i16x8, u8x16};
 
@@ -10,6 +12,7 @@ pub(super) fn mix(word: u64) -> u64 {
     product as u64 ^ (product >> 64) as u64
 }
 
+/// The low half and the high half of a word, in that order.
 #[inline]
 #[allow(clippy::cast_possible_truncation, reason = "it returns both halves")]
 pub(super) fn split(word: u64) -> (u32, u32) {
@@ -46,6 +49,8 @@ pub(super) fn equal_bytes(bytes: &[[u8; 16]], value: u8) -> u64 {
 #[inline(always)]
 pub(super) fn changed_slots(before: &[u16], after: &[u16]) -> impl Iterator<Item = usize> {
     let mut chunks = before.chunks(64).zip(after.chunks(64));
+    // `changed` has a bit for each difference in the current chunk that has not been returned yet,
+    // and the chunk starts at `end - 64`.
     let (mut changed, mut end) = (0_u64, 0);
     std::iter::from_fn(move || {
         while changed == 0 {

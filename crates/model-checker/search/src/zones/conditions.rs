@@ -1,6 +1,12 @@
 //! The acceptance conditions that are checked on an automaton, with and without client symmetry.
 //!
 //! An *acceptance condition* describes the cycles that violate a liveness property.
+//!
+//! The *automaton* is the graph that is searched for a model with real durations, and a *location*
+//! is one of its nodes. *Facts* are the bits of a location that the conditions test. With *client
+//! symmetry*, states that differ only in the names of clients are stored once, so a condition
+//! cannot refer to one particular client. The *product* is the model together with the *monitors*
+//! that detect violations.
 
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::next_state::AcceptanceCondition;
@@ -27,7 +33,8 @@ impl Condition {
         }
     }
 
-    /// A run violates the property exactly if it meets one of these.
+    /// The conditions for a search without client symmetry. An execution violates the property if
+    /// and only if it meets one of these conditions.
     pub(super) fn exact(product: &Product, property: CheckId) -> Vec<Condition> {
         let own = product
             .acceptance()
@@ -40,14 +47,17 @@ impl Condition {
         .collect()
     }
 
-    /// Conditions that tell no clients apart, and of which each violation meets one. `None` if the property has none.
+    /// Returns conditions that do not distinguish between clients, such that each violation meets
+    /// at least one of them. Returns `None` if the property does not have such conditions.
     pub(super) fn symmetric(product: &Product, property: CheckId) -> Option<Vec<Condition>> {
         let monitors = product.monitors();
-        // Each thread at any pace has a fairness condition of its own.
+        // A thread at any pace can be arbitrarily slow. Each such thread has a fairness condition
+        // of its own.
         let has_fairness = product.world.program.kinds.iter().any(|it| it.any_pace);
         if property.is_user() || monitors.names_clients() || has_fairness {
             return None;
         }
+        // The relaxed conditions are weaker versions that do not distinguish between clients.
         let [relaxed, exact] = [monitors.relaxed_acceptance(), monitors.acceptance()]
             .map(|all| Vec::from_iter(all.into_iter().filter(|it| it.property == property)));
         let members = if relaxed.is_empty() {

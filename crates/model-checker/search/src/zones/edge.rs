@@ -1,4 +1,11 @@
 //! The edges of the timed automaton.
+//!
+//! A model with real durations is searched as a *timed automaton*. Its nodes are *locations*, which
+//! are states without the ages of their timers, and its *edges* are the steps between them. The
+//! *source* and the *target* are the locations before and after an edge. With symmetry reduction,
+//! an edge *renames* the clients and servers of its target into a standard order. A *wake-up* is
+//! the end of a thread's wait. A *busy loop* is a cycle that one thread can run alone, such as
+//! polling. A thread's *step deadline* is the timer within which it must take its next step.
 
 use std::ops::Deref;
 use std::sync::Arc;
@@ -25,14 +32,17 @@ pub(super) struct Edge {
 #[derive(PartialEq, Eq, Hash)]
 pub(super) struct Effect {
     pub(super) event: Event,
+    /// The timer of the source that must have run for its shortest duration before the edge can be
+    /// taken.
     pub(super) guard: Option<usize>,
-    /// The thread for which the event is a wake-up, if it is one.
+    /// The thread that the event wakes up, if the event is a wake-up.
     pub(super) wakes: Option<ThreadId>,
     /// The step or pause that is merged with that wake-up.
     pub(super) then: Option<Event>,
     /// A hash of the lines that it executes.
     pub(super) code: u64,
     pub(super) faults: u32,
+    /// The bits of the edge that the conditions of liveness properties test.
     pub(super) marks: u32,
     /// The renaming that follows the event.
     pub(super) permutation: Permutation,
@@ -49,7 +59,8 @@ impl Deref for Edge {
 }
 
 impl Effect {
-    /// Renames the target once more. `timers` are the renamed timers, which were tagged before this renaming.
+    /// Renames the target once more. `timers` are the renamed timers. Each has a tag, which is its
+    /// position before this renaming plus 1.
     pub(super) fn rename_target(&mut self, permutation: &Permutation, timers: &[Timer]) {
         let transpositions = [&self.permutation, permutation].map(Permutation::transpositions);
         self.permutation = transpositions.into_iter().flatten().copied().collect();
@@ -70,11 +81,14 @@ impl Effect {
     }
 }
 
+/// Many rounds of busy loops, which a path treats as one edge.
 pub(super) struct Repetition {
-    /// A cycle in which each thread that has a step deadline runs its loop. They all begin and end with a new one.
+    /// One round: a cycle in which each thread that has a step deadline runs its loop. Each of
+    /// these threads begins and ends the round with a new deadline.
     pub(super) round: Vec<EdgeId>,
-    /// 0, then the time of each edge.
+    /// 0, followed by the time of each edge since the start of the round.
     pub(super) times: Vec<Nanos>,
+    /// The number of rounds.
     pub(super) count: Nanos,
 }
 

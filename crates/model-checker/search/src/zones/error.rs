@@ -1,4 +1,10 @@
 //! Recognises the locations that stand for an error of the model.
+//!
+//! A model with real durations is searched as a *timed automaton*. Its nodes are *locations*, which
+//! are states without the ages of their timers, and its *edges* are the steps between them. There
+//! are two kinds of errors. A *mistake* is a run-time error of the model, such as a value out of
+//! range. A location *stops time*, or is *trapped*, if the model cannot get from there to a state
+//! in which time passes.
 
 use fencepost_semantics::interpreter::may_stop_time;
 use fencepost_semantics::trap::Traps;
@@ -6,11 +12,13 @@ use fencepost_semantics::trap::Traps;
 use super::automaton::Automaton;
 use super::edge::LocationId;
 
-/// The most locations in the quick test for passing time.
+/// The largest number of locations that `lets_time_pass` follows.
 const LOOKAHEAD: usize = 8;
 
 /// Whether a location follows a model error, or stops time.
 pub(super) fn is_error(automaton: &Automaton, at: LocationId) -> bool {
+    // The quick tests come first, because `is_trapped` needs a search. The field `age` of a
+    // location's timers holds tags, which are reset for that search.
     automaton.is_mistake(at)
         || !automaton.may_wait(at)
             && may_stop_time(automaton.program())
@@ -22,7 +30,8 @@ pub(super) fn is_error(automaton: &Automaton, at: LocationId) -> bool {
             }
 }
 
-/// Whether a few known edges lead to a delay, which saves executing them again.
+/// Whether a few edges that are already known, and need neither a timer nor a fault, lead to a
+/// location in which time can pass. This saves executing them again.
 fn lets_time_pass(automaton: &Automaton, at: LocationId) -> bool {
     let next = |at: &LocationId| {
         let action = automaton
@@ -32,6 +41,8 @@ fn lets_time_pass(automaton: &Automaton, at: LocationId) -> bool {
         let mut edges = automaton.edges[automaton.taken_edges(*at, action)?].iter();
         edges.find(|it| it.faults == 0).map(|it| it.to)
     };
+    // Whether every timer has a positive longest duration, after allowing for the jumps of its
+    // clock.
     let has_time = |at: &LocationId| {
         automaton
             .timers(*at)

@@ -1,4 +1,9 @@
-//! [`Label`]: what the rounds of a busy loop have in common.
+//! A [`Label`] identifies the same step in different rounds of a busy loop.
+//!
+//! A model with real durations is searched as a *timed automaton*. Its nodes are *locations*, which
+//! are states without the ages of their timers, and its *edges* are the steps between them. A *busy
+//! loop* is a cycle that one thread can run alone, such as polling. Other threads can move on
+//! between two rounds, so the rounds have different edges, but they have the same labels.
 
 use fencepost_language::program::{Pc, ThreadId};
 use fencepost_semantics::interpreter::Event;
@@ -10,7 +15,8 @@ use super::edge::EdgeId;
 /// Identifies an edge independently of what other threads are doing.
 #[derive(Clone, PartialEq)]
 pub(super) struct Label {
-    /// The event, or the timer that expires.
+    /// `Ok` has the event, and `Err` has the site of the timer that expires. `Err` does not mean an
+    /// error here.
     what: Result<Event, Site>,
     /// The thread, and its program counter before and after.
     thread: Option<(ThreadId, [Pc; 2])>,

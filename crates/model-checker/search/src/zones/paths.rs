@@ -1,4 +1,10 @@
 //! What a search for a path keeps: the tree of its paths, and the zones that it has visited.
+//!
+//! A model with real durations is searched as a *timed automaton*. Its nodes are *locations*, which
+//! are states without the ages of their timers, and its *edges* are the steps between them. A
+//! *zone* is a set of possible ages of the timers. A zone *subsumes* another zone if it allows
+//! everything that the other zone allows, so that the other zone does not have to be searched. A
+//! timer's *window* is the range of ages at which it can end.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -6,12 +12,13 @@ use std::hash::Hash;
 use super::dbm::{Window, Zone, subsumption};
 use super::edge::EdgeId;
 
-/// For each key, the zones that no other subsumes. A key has a location, and whatever else the search tells apart.
+/// For each key, the zones that no other zone subsumes. A key has a location, and anything else by
+/// which the search distinguishes its nodes.
 #[derive(Default)]
 pub(super) struct Visited<Key>(HashMap<Key, Vec<Zone>, foldhash::fast::FixedState>);
 
 impl<Key: Eq + Hash> Visited<Key> {
-    /// Adds a zone, unless a known one subsumes it. Returns whether it is new.
+    /// Adds a zone, unless a known zone subsumes it. Returns whether the zone was added.
     pub(super) fn insert(&mut self, key: Key, zone: &Zone, windows: &[Window]) -> bool {
         let (known, mut subsumes) = (self.0.entry(key).or_default(), subsumption(windows));
         let is_new = !known.iter().rev().any(|it| subsumes(it, zone));
@@ -47,6 +54,7 @@ impl Paths {
         links
     }
 
+    /// The edges from a root to a node.
     pub(super) fn to(&self, node: usize) -> Vec<EdgeId> {
         self.links(node).into_iter().map(|it| it.1).collect()
     }

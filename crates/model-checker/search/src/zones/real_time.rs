@@ -1,4 +1,12 @@
 //! [`RealTimeProof`]: the engine for a model in ticks that has been [turned into a timed one](fencepost_language::program::Program::in_real_time).
+//!
+//! A search in ticks visits every value of each timer, so long durations make it large. A *timed*
+//! model has real durations, and its search handles whole ranges of timer values, called *zones*,
+//! in one step. This engine searches a *relaxation*, a version of the model with more executions,
+//! so it can prove properties but cannot confirm a violation.
+//!
+//! A *pass* is one request to the engine, and its *turn* says how far the search may run before it
+//! is suspended. A *cutoff* is a reason why a search has left out some executions.
 
 use std::cell::Cell;
 use std::sync::Arc;
@@ -19,6 +27,8 @@ use crate::turn::Turn;
 /// An engine that can only prove safety properties. Each property that it fails to prove stays undecided.
 #[derive(Default)]
 pub(crate) struct RealTimeProof {
+    /// The search whose turn has ended. It continues if the next pass has the same program and
+    /// properties.
     suspended: Cell<Option<Relaxed>>,
 }
 
@@ -32,7 +42,8 @@ impl Engine for RealTimeProof {
         let mut search = (self.suspended.take().filter(is_same))
             .unwrap_or_else(|| Relaxed::new(&pass.program, pass.asked, &symmetric));
         let turn = pass.turn.unwrap_or(Turn::of(usize::MAX));
-        // The driver compares the cutoffs with those of the model.
+        // A full network link does not end this search, because the driver compares the cutoffs
+        // with the cutoffs of the model.
         let advance = || search.advance(turn, &[Cutoff::InFlightBound]);
         let result = Deadline::new(limits, Instant::now()).run(advance);
         let mut findings = Findings {
@@ -42,6 +53,8 @@ impl Engine for RealTimeProof {
         };
         findings.statistics.states = search.reach.zones;
         findings.statistics.transitions = search.reach.taken().count();
+        // The outer `Err` is a limit, such as a timeout. The inner `Err` has the properties that
+        // could not be proved. The flag says whether the search is complete.
         match result {
             Ok(Ok(true)) => findings.complete(CheckSet::EMPTY),
             Ok(Ok(false)) => {

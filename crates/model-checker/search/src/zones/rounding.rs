@@ -1,4 +1,8 @@
 //! Moves the events of an execution to nearby times that have fewer digits.
+//!
+//! This makes the timeline of a counterexample easier to read. The *constraints* say how far apart
+//! the events must be, and every result still satisfies them. A *gap* is the margin by which a
+//! strict inequality must hold.
 
 use fencepost_language::program::timing::Nanos;
 
@@ -9,13 +13,16 @@ const MILLISECOND: Nanos = 1_000_000;
 /// The units to which a time is rounded up, in milliseconds.
 const UNITS: [Nanos; 4] = [1_000, 100, 10, 1];
 
-/// Rounding lengthens a delay by less than a millisecond, or else by at most this fraction of it.
+/// Rounding lengthens a delay by at most a millisecond or the delay divided by this number,
+/// whichever is more.
 const MAX_STRETCH: Nanos = 20;
 
-/// The attempts, multiplied by the number of constraints.
+/// Limits the work: the number of attempts to round a time, multiplied by the number of
+/// constraints, is at most this number.
 const BUDGET: usize = 400_000;
 
-/// A solution close to the earliest one; `None` if none was found.
+/// Returns the time of each event in a solution that is close to the earliest solution, or `None`
+/// if no solution was found.
 pub(super) fn round_times(constraints: &Constraints) -> Option<Vec<Nanos>> {
     let solve = |gap| Some((gap, constraints.solve_with(gap)?));
     let (gap, mut times) = GAPS.into_iter().find_map(solve)?;
@@ -26,6 +33,8 @@ pub(super) fn round_times(constraints: &Constraints) -> Option<Vec<Nanos>> {
         let shifts = units.map(|unit| (-time).rem_euclid(unit));
         let allowed = 1..=MILLISECOND.max(delay / MAX_STRETCH);
         let shifts = shifts.filter(|it| delay > 0 && allowed.contains(it));
+        // Try the largest unit first. Moving one event can move other events, so a change is kept
+        // only if the total number of digits falls.
         let rounded = shifts.zip(&mut attempts).find_map(|(shift, _)| {
             let mut later = times.clone();
             later[event] += shift;

@@ -1,4 +1,13 @@
 //! Carries a counterexample over to the same model with other durations.
+//!
+//! A *sketch* has the events of a counterexample without their times. Trying these events with
+//! other durations is much faster than a new search, which `margin` uses when it checks many values
+//! of one duration.
+//!
+//! The *outline* is the list of the events without the events that happen by themselves, such as
+//! expiries. A *witness* is a concrete execution with times. A *product* is the model together with
+//! the monitors that detect violations, and its *automaton* is the graph that is searched. A *busy
+//! loop* is a cycle that one thread can run alone, such as polling. A clock's *rate* is its speed.
 
 use std::sync::Arc;
 
@@ -30,7 +39,8 @@ impl Sketch {
         })
     }
 
-    /// Whether the events seem to violate the property in a program. This is quick, and no verdict.
+    /// Whether the events seem to violate the property in a program. This test is quick, but its
+    /// result is not a verdict.
     #[must_use]
     pub fn fits(&self, program: &Arc<Program>) -> bool {
         self.follow(program).is_some_and(|(mut automaton, path)| {
@@ -38,6 +48,7 @@ impl Sketch {
             choices.any(|(path, clocks)| {
                 let constraints =
                     Constraints::of(&mut automaton, &path, &clocks, self.origin.loops);
+                // A strict inequality has to hold by only 1 nanosecond.
                 constraints.solve_with(1).is_some()
             })
         })
@@ -74,6 +85,8 @@ impl Sketch {
             .origin
             .outline
             .witness(&mut automaton, self.origin.loops, &is_goal);
+        // The automaton keeps only the order of counters instead of their values. If that has
+        // turned out to be inexact, the execution may not be real.
         witness.filter(|_| automaton.inexact_ranks.is_none())
     }
 
@@ -81,6 +94,8 @@ impl Sketch {
         automaton.violated(at).contains(self.property)
     }
 
+    /// Follows the sketch's events in `program`. Returns the path only if it ends in a violation of
+    /// the property.
     fn follow(&self, program: &Arc<Program>) -> Option<(Automaton, Vec<EdgeId>)> {
         let product = Product::new(program, self.asked);
         let mut automaton = Automaton::new(product, &Interchangeable::default());

@@ -1,5 +1,10 @@
-//! Cluster start-up: connects each pair of processes twice, for heartbeats and for data.
-//! Each process dials those before it in the host list and accepts those after it.
+//! Starts a *cluster*, the processes of a search that is distributed over several machines. Each
+//! pair of processes is connected twice, for heartbeats and for data.
+//!
+//! Each process connects to the processes before it in the host list, and accepts connections from
+//! the processes after it. The processes can start in any order, so a failed connection is retried
+//! until the timeout. On each new connection, both sides exchange a *handshake* to verify that they
+//! belong to the same search.
 
 use std::net::TcpStream;
 use std::time::Duration;
@@ -15,7 +20,7 @@ use crate::{Cause, Failure, Limit, Limits};
 
 /// The connections of this process to all other processes of the cluster (its *peers*).
 pub(super) struct Mesh {
-    /// One connection per process; `None` for this one.
+    /// One connection for each process, or `None` for this process itself.
     pub(super) heartbeats: Vec<Option<TcpStream>>,
     pub(super) data: Vec<Option<TcpStream>>,
 }
@@ -31,6 +36,7 @@ impl Mesh {
 
 const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
+/// How long the start may take before the user is told which peer is missing.
 const NOTICE_DELAY: Duration = Duration::from_secs(1);
 
 /// Connects to all peers. If that is slow, it calls `notice` once with a message that names a missing peer.
@@ -95,6 +101,7 @@ struct MeshBuilder<'a> {
 }
 
 impl MeshBuilder<'_> {
+    /// The first peer that does not have both connections yet.
     fn missing(&self) -> Option<usize> {
         let mut peers = (0..self.cluster.hosts.len()).filter(|one| *one != self.cluster.process);
         peers.find(|peer| self.mesh.heartbeats[*peer].is_none() || self.mesh.data[*peer].is_none())
@@ -141,6 +148,8 @@ impl MeshBuilder<'_> {
         })
     }
 
+    /// Tries to make each missing connection to the processes before this process. The data
+    /// connection to a peer is only tried once its heartbeat connection exists.
     fn call_all(&mut self) -> Result<(), Failure> {
         for process in 0..self.cluster.process {
             for purpose in [Purpose::Heartbeat, Purpose::Data] {
@@ -156,6 +165,8 @@ impl MeshBuilder<'_> {
         Ok(())
     }
 
+    /// Tries to make one connection. A network error is only recorded, so that the caller tries
+    /// again. A wrong handshake is a failure.
     fn call(&mut self, process: usize, purpose: Purpose) -> Result<(), Failure> {
         self.own.purpose = purpose;
         let host = self.cluster.hosts[process].as_str();
@@ -191,6 +202,7 @@ impl MeshBuilder<'_> {
 
     fn accept(&mut self, Incoming { line, stream }: Incoming) -> Result<(), Failure> {
         self.own.purpose = line.purpose;
+        // Reply before comparing the handshakes, so that the peer can detect a mismatch too.
         let _ = send(&stream, &self.own);
         self.own.agrees_with(&line, self.cluster)?;
         let (process, me) = (line.process, self.cluster.process);

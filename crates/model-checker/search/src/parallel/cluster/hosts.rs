@@ -1,4 +1,6 @@
 //! Cluster configuration and the parser for host lists.
+//!
+//! A *cluster* is the set of processes of a search that is distributed over several machines.
 
 use std::collections::HashSet;
 use std::time::Duration;
@@ -62,7 +64,7 @@ impl Cluster {
         })
     }
 
-    /// "process 1 (host:port)".
+    /// Names a process for a message, as in "process 1 (host:port)".
     pub(super) fn name(&self, process: usize) -> String {
         let host = self.hosts.get(process).map_or("", String::as_str);
         format!("process {process} ({host})")

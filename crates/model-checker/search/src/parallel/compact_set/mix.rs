@@ -1,4 +1,11 @@
 //! An invertible hash function.
+//!
+//! The compact set stores only a part of each hash, and the position in the table implies the rest.
+//! Because the hash is invertible, two keys never have the same hash, and the set can recover a key
+//! from its hash.
+//!
+//! The hash multiplies by an odd number, XORs the upper half of the bits into the lower half, and
+//! multiplies again. Each of these steps can be undone.
 
 /// A bijection on the keys of this many bits.
 #[derive(Clone, Copy, Debug)]
@@ -9,7 +16,7 @@ pub(super) struct Mix {
 pub(super) const MIN_KEY_BITS: u32 = 16;
 
 impl Mix {
-    /// For keys of at most this many bits.
+    /// Creates the hash for keys of at most this many bits.
     pub(super) fn new(bits: u32) -> Mix {
         let bits = bits.max(MIN_KEY_BITS);
         Mix { bits }
@@ -33,6 +40,8 @@ impl Mix {
     }
 }
 
+/// The two multipliers. They must be odd, because only odd numbers have an inverse modulo a power
+/// of two.
 const ODD: [u64; 2] = [0x9E37_79B9_7F4A_7C15, 0xD6E8_FEB8_6659_FD93];
 
 /// Multiplicative inverse modulo 2^64, by Newton iteration.

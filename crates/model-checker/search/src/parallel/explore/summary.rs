@@ -1,4 +1,9 @@
 //! The counts, violations and errors of a worker or a process.
+//!
+//! A *worker* is one thread of the search. The *cost* of a state is the number of faults and then
+//! of steps on the cheapest path to it, and a *level* is the set of states with the same cost. To
+//! *expand* a state is to compute its successors. A *turn* is how far a search may run before it is
+//! suspended.
 
 use std::collections::BTreeMap;
 
@@ -54,7 +59,8 @@ impl Summary {
         self.is_suspended |= other.is_suspended;
     }
 
-    /// A search that stops early counts the states up to its last level.
+    /// The number of states to report. A search that stops early counts only the states that it has
+    /// expanded, which are the states up to its last level.
     pub(in crate::parallel) fn counted_states(&self) -> u64 {
         if self.is_answered {
             self.expanded

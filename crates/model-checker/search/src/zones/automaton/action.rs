@@ -1,4 +1,8 @@
 //! The actions of a state, which are its events before their choices are made.
+//!
+//! An *event* is something that can happen next, such as a step of a thread or the delivery of a
+//! message. It can involve *choices*, and each way of making them gives one *edge* of the graph
+//! that is searched. A *relaxation* is a version of the model with more behaviour but fewer states.
 
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::timed::Timer;
@@ -32,14 +36,16 @@ pub(super) struct Actions {
 }
 
 impl Actions {
-    /// In a relaxation, the delivery of a reply that only wakes its caller excludes all other actions.
+    /// In a relaxation, if a response can be delivered that only wakes its caller, keeps that
+    /// delivery as the only action. Otherwise the actions stay as they are.
     pub(super) fn reduced(
         mut self,
         options: &Options,
         timers: &[Timer],
         only_wakes_thread: impl Fn(&Event) -> bool,
     ) -> Actions {
-        // Such a timer ends before all other events.
+        // A half-open timer, such as a lease, expires before all other events of the same instant,
+        // so the delivery cannot go first if such a timer is due.
         let is_due = |it: &Timer| it.site.is_half_open() && it.most <= 0;
         if options.is_relaxed
             && !timers.iter().any(is_due)

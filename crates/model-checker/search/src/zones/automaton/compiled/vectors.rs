@@ -1,4 +1,8 @@
 //! A set of compiled states. Each vector is cut into chunks, and each distinct chunk is stored once.
+//!
+//! A compiled state is a vector of 16-bit variables, its *slots*, together with its timers. A step
+//! changes few slots, so most chunks are shared between states. A *monitor* is the state that is
+//! added to the model to detect the violations of a property.
 
 use fencepost_semantics::interpreter::timed::Timer;
 use fencepost_semantics::property::CheckSet;
@@ -35,6 +39,8 @@ impl Vectors {
         similar: Option<(StateId, &State)>,
         graph: &mut Graph,
     ) -> StateId {
+        // The chunk numbers and the chunks of the similar state. A chunk that is equal to its
+        // counterpart there does not need a lookup.
         let (numbers, slots) = similar.map_or((&[][..], &[][..]), |(id, similar)| {
             (&self.keys[id][..], similar.slots.as_chunks().0)
         });
@@ -62,6 +68,7 @@ impl Vectors {
     pub(super) fn load(&self, id: StateId, graph: &Graph, state: &mut State) {
         let key = &self.keys[id];
         state.slots.clear();
+        // The last two numbers of a key stand for the timers and the violations.
         for chunk in &key[..key.len() - 2] {
             state.slots.extend_from_slice(&self.chunks[*chunk as usize]);
         }
