@@ -1,9 +1,10 @@
 //! Says for which numbers of clients a verdict holds, in a check that asks for any number.
 //!
 //! `--clients any` uses an *abstraction*, a simplified model whose proofs hold for any number of
-//! clients. It stores *views*, each of which is the global state together with a few clients, and a
-//! *join* combines views. If the abstraction does not prove a property, searches with fixed numbers
-//! of clients show how far the property holds. A *row* is the result for one property.
+//! clients. It stores *views*, each of which is the global state together with two clients. A
+//! *join* applies the step of a further client to a view. If the abstraction does not prove a
+//! property, searches with fixed numbers of clients show how far the property holds. A *row* is the
+//! result for one property.
 
 use fencepost_check::{AbstractionFailure, CheckResult, ClientScope, PropertyResult};
 use fencepost_document::wording::{counted, grouped};
