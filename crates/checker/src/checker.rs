@@ -1,4 +1,8 @@
 //! The builder that loads a model, configures a search and runs it.
+//!
+//! A *variant* is a named set of settings in a model file, with the results that it expects.
+//! An *override* changes one setting, as `--set` does. A *job* is the code that handles a request, a
+//! message or a scheduled run, described in one line.
 
 use std::fmt::Display;
 use std::path::Path;
@@ -14,6 +18,7 @@ use fencepost_search::{Fast, Limits};
 
 use crate::{Clients, Error, PropertyId, Report};
 
+/// The same limit as for `--threads` on the command line.
 const MAX_THREADS: usize = 128;
 
 /// A model and the options for checking it.
@@ -60,7 +65,8 @@ impl Checker {
         Checker::new(catalogue::parse(name, text))
     }
 
-    /// Checks one job under an ideal lock, like `--job`. [`job`](Checker::job) adds others.
+    /// Checks one job, like `--job`, under an ideal lock, which does not stand for any particular
+    /// lock service. [`job`](Checker::job) adds more jobs.
     ///
     /// # Errors
     /// If the line is invalid.
@@ -104,14 +110,15 @@ impl Checker {
         self
     }
 
-    /// Adds a job, like `--job`. The jobs replace those of a model file, and run beside any other model as its named lock.
+    /// Adds a job, like `--job`. If the loaded file lists jobs, the added jobs replace them. Any
+    /// other model is treated as the lock that the jobs use.
     pub fn job(mut self, line: &str) -> Checker {
         self.jobs.push(line.to_owned());
         self
     }
 
-    /// Sets the number of identical clients, like `--clients`. With [`Clients::Any`], [`Report::clients`] says which
-    /// verdicts are about any number.
+    /// Sets the number of identical clients, like `--clients`. With [`Clients::Any`],
+    /// [`Report::clients`] says which verdicts apply to any number of clients.
     pub fn clients(self, clients: impl Into<Clients>) -> Checker {
         self.set(CLIENT_COUNT, clients.into())
     }
@@ -168,7 +175,8 @@ impl Checker {
     /// requested properties applies are left out.
     ///
     /// # Errors
-    /// As [`run`](Checker::run), and if a variant or override is set.
+    /// In the same cases as [`run`](Checker::run), and also if a variant, an override or a job is
+    /// set.
     pub fn run_variants(&self) -> Result<Vec<Report>, Error> {
         if self.variant.is_some() || !self.overrides.is_empty() || !self.jobs.is_empty() {
             return Err(Error::option(
@@ -190,6 +198,8 @@ impl Checker {
             property: self.properties.clone(),
             ..Options::default()
         };
+        // The first closure starts the search session. The second closure receives intermediate
+        // results, which this API does not show.
         let (reports, _) =
             fencepost_pipeline::check(&[&self.file], &options, |_| self.session(), |_, _| Ok(()))
                 .map_err(Error::pipeline)?;

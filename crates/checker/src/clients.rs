@@ -6,9 +6,9 @@ use std::fmt;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Clients {
-    /// This number.
+    /// Exactly this number of clients.
     Exactly(usize),
-    /// Every number.
+    /// Any number of clients.
     Any,
 }
 

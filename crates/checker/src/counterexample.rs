@@ -1,4 +1,7 @@
-//! A replayed counterexample, as the documented API presents it.
+//! A counterexample, as the documented API presents it.
+//!
+//! A *counterexample* is an execution that violates a property. It has been *replayed*: its steps
+//! were executed again, so that each step can be described.
 
 use std::fmt;
 
@@ -18,6 +21,7 @@ pub struct Counterexample<'a> {
     pub(crate) invocation: &'a Invocation,
 }
 
+/// The replayed execution, which comes either from the check of a model or from the check of jobs.
 #[derive(Debug)]
 pub(crate) enum Case<'a> {
     Model(Box<Replayed<'a>>),
@@ -25,7 +29,8 @@ pub(crate) enum Case<'a> {
 }
 
 impl Counterexample<'_> {
-    /// A one-line description of each step. In a timed model it starts with the time: `at 30.001 s, `.
+    /// A one-line description of each step. In a model with real durations, each line starts with
+    /// the time, as in `at 30.001 s, `.
     pub fn steps(&self) -> impl ExactSizeIterator<Item = String> {
         let steps = match &self.case {
             Case::Model(case) => (0..case.trace.steps.len())
@@ -36,7 +41,8 @@ impl Counterexample<'_> {
         steps.into_iter()
     }
 
-    /// For a liveness violation, the index of the first step of the cycle that repeats forever.
+    /// The index of the first step of the cycle that repeats forever. Only the violation of a
+    /// liveness property, which requires that something eventually happens, has a cycle.
     #[must_use]
     pub fn cycle_start(&self) -> Option<usize> {
         match &self.case {
@@ -79,6 +85,7 @@ impl Counterexample<'_> {
 impl fmt::Display for Counterexample<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let timeline = match &self.case {
+            // `false` turns off the verbose form, which has every step in detail.
             Case::Model(case) => case.timeline(timeline::Style::default(), false),
             Case::Jobs(case) => case.timeline(),
         };

@@ -57,6 +57,8 @@ impl Error {
         Error::input(SpecError::new(message))
     }
 
+    /// Converts an error of the pipeline, which plans the checks and runs their searches. `Caller`
+    /// holds an error that one of this crate's own callbacks has returned.
     pub(crate) fn pipeline(error: PipelineError<Error>) -> Error {
         match error {
             PipelineError::Plan((_, error)) => Error::input(error),

@@ -1,4 +1,7 @@
 //! The result of a check: verdicts, assertions and report formats.
+//!
+//! A *verdict* is the result for one property. A *goal* is a property that asks whether a situation
+//! can be reached. A proof is *vacuous* if the event that the property is about never happens.
 
 use std::fmt;
 
@@ -13,14 +16,17 @@ use crate::{Clients, Counterexample, Error, ErrorKind, PropertyId, Verdict};
 
 /// The result of checking one model or variant. `Display` prints the command line's report.
 ///
-/// The `assert_` methods panic with its verbose form, which has every counterexample. None of them accepts an unknown verdict
-/// or a property that was not checked. A property is given as a [`Property`](crate::Property) or by its name.
+/// The `assert_` methods panic with the verbose report, which has every counterexample. None of
+/// them accepts an unknown verdict or a property that was not checked. A property is given as a
+/// [`Property`](crate::Property) or by its name.
 #[derive(Debug)]
 #[must_use = "a violation is not an error; assert on the report"]
 #[non_exhaustive]
 pub struct Report {
     /// The reports of the single check that this value describes.
     reports: Reports,
+    /// The program name and the Explorer's address, for the commands and links that reports
+    /// suggest.
     invocation: Invocation,
 }
 
@@ -84,8 +90,9 @@ impl Report {
 
     /// Whether `fencepost check` would exit with 0, and no verdict is unknown, not even an expected one.
     ///
-    /// A check can pass with violations: notes, those that the variant expects, and those that the model does not
-    /// require. Use [`assert_holds`](Report::assert_holds) to require a particular property.
+    /// A check can pass although a property is violated: if the property is only informational
+    /// (a *note*), if the variant expects the violation, or if the model does not require the
+    /// property. Use [`assert_holds`](Report::assert_holds) to require a particular property.
     #[must_use]
     pub fn passed(&self) -> bool {
         self.reports.conclusion() == Conclusion::Holds
@@ -166,6 +173,7 @@ impl Report {
         rendered(self.reports.html(&self.invocation))
     }
 
+    /// The single check of this report. The constructors put it in either `jobs` or `checks`.
     fn check(&self) -> &dyn Subject {
         match self.reports.jobs.first() {
             Some(check) => check,
@@ -173,6 +181,8 @@ impl Report {
         }
     }
 
+    /// Panics with the verbose report unless `accepts` is true for the verdict. `expected`
+    /// completes the phrase "expected PROPERTY to".
     #[track_caller]
     fn expect(&self, property: PropertyId, expected: &str, accepts: fn(&Verdict) -> bool) {
         let verdict = self.verdict(property);
@@ -188,6 +198,7 @@ impl Report {
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // `false` selects the short report instead of the verbose report.
         f.write_str(self.reports.text(&self.invocation, false).as_str())
     }
 }

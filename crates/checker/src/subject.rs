@@ -1,4 +1,8 @@
-//! [`Subject`]: what a [`Report`](crate::Report) asks of the check of a model, or of jobs.
+//! [`Subject`]: gives a [`Report`](crate::Report) one interface to the check of a model and to the
+//! check of jobs.
+//!
+//! A *row* is the result for one property of a model. The properties of jobs have the type `Harm`.
+//! A *goal* is a property that asks whether a situation can be reached.
 
 use fencepost_check::job::JobCheck;
 use fencepost_check::{CheckResult, ClientScope, PropertyResult};
@@ -17,6 +21,7 @@ pub(crate) trait Subject {
     fn checked(&self) -> Vec<PropertyId>;
     fn verdict_on(&self, id: PropertyId) -> Verdict;
     fn clients(&self, id: PropertyId) -> Option<Clients>;
+    /// The counterexample to a property, or the path to a goal, if the search has found it.
     fn case(&self, id: PropertyId) -> Option<Case<'_>>;
     fn variant(&self) -> Option<&str>;
     /// The number of states and the number of transitions.
@@ -48,6 +53,8 @@ impl Subject for CheckResult {
             return Verdict::Vacuous(reason);
         }
         let is_goal = row.info().is_goal();
+        // The search looks for a goal as it looks for a violation. A proof therefore means that the
+        // goal is unreachable.
         match &row.verdict {
             SearchVerdict::Reached(_) if is_goal => Verdict::Reached,
             SearchVerdict::Proved | SearchVerdict::ProvedWithin(_) if is_goal => {
@@ -65,6 +72,8 @@ impl Subject for CheckResult {
     fn clients(&self, id: PropertyId) -> Option<Clients> {
         let row = row(self, id)?;
         Some(match row.clients {
+            // `Undecided` means that a proof for any number of clients was tried without a result,
+            // so the unknown verdict is about any number too.
             Some(ClientScope::Any | ClientScope::Undecided { .. }) => Clients::Any,
             _ => Clients::Exactly(row.model().client_count()),
         })
@@ -130,6 +139,7 @@ impl Subject for JobCheck {
     }
 
     fn size(&self) -> (usize, usize) {
+        // The first entry is the search for the verdicts.
         (self.searches[0].states, self.searches[0].transitions)
     }
 }

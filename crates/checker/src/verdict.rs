@@ -1,4 +1,9 @@
-//! The verdict type of the documented API, which separates real proofs from vacuous and missing ones.
+//! The verdict type of the documented API.
+//!
+//! It distinguishes a real proof from a *vacuous* proof, which holds only because the event that
+//! the property is about never happens, and from a property that was not checked. A *reachability
+//! goal* asks whether a situation can occur. A *note* is a property whose violation is only
+//! informational.
 
 use std::fmt;
 
@@ -8,7 +13,8 @@ use std::fmt;
 pub enum Verdict {
     /// The property holds in every execution of the model.
     Proved,
-    /// The property holds in every execution within these bounds, such as a fault budget.
+    /// The property holds in every execution within these bounds, such as a limit on the number of
+    /// faults.
     ProvedWithin(Vec<String>),
     /// The property holds only because the event it is about never happens. The text names that event.
     Vacuous(String),

@@ -1,4 +1,4 @@
-//! Listen addresses.
+//! Parses and resolves the address on which the server of `explore` listens.
 
 use std::fmt;
 use std::net::{SocketAddr, ToSocketAddrs};
@@ -9,8 +9,10 @@ use fencepost_document::collections::OrderBy;
 /// A listen address, such as `127.0.0.1:3000` or `localhost:3000`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Address {
+    /// The host name or IP address, as the user wrote it.
     name: String,
     port: u16,
+    /// The socket addresses that the name resolves to, with IPv4 addresses first.
     pub(super) resolved: Vec<SocketAddr>,
 }
 

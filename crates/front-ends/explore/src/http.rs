@@ -16,7 +16,8 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{sleep, timeout};
 
-/// The most open connections. A further connection closes the oldest, so that idle clients cannot lock other clients out.
+/// The largest number of open connections. A further connection closes the oldest connection, so
+/// that idle clients cannot lock other clients out.
 const MAX_CONNECTIONS: usize = 64;
 const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often an idle server checks whether it should stop.
@@ -55,6 +56,7 @@ pub(super) fn message(status: StatusCode, text: &str) -> Response {
     response
 }
 
+/// The error response for a rejected request.
 pub(super) fn refusal(Refusal { status, reason }: Refusal) -> Response {
     message(
         StatusCode::from_u16(status).expect("a refusal has a valid status"),
@@ -70,8 +72,9 @@ pub(super) fn redirect(to: &str) -> Response {
     response
 }
 
-/// Answers requests on a non-blocking listener until `should_stop` returns true. While `handler` returns `None`, that
-/// request waits and others are answered.
+/// Serves requests on a non-blocking listener until `should_stop` returns true. If `handler`
+/// returns `None`, the response is not ready yet. That request then waits and is retried, while
+/// other requests are served.
 pub(super) fn serve(
     listener: &std::net::TcpListener,
     handler: impl Fn(&Request) -> Option<Response> + Clone + Send + 'static,
@@ -86,6 +89,7 @@ pub(super) fn serve(
     thread::scope(|scope| scope.spawn(run).join()).unwrap_or_else(|panic| resume_unwind(panic))
 }
 
+/// Accepts connections until `should_stop` returns true, and runs a task for each connection.
 async fn accept(
     listener: std::net::TcpListener,
     handler: impl Fn(&Request) -> Option<Response> + Clone + Send + 'static,
@@ -109,6 +113,7 @@ async fn accept(
         }
         // Let the new task start and the aborted one close its socket before accepting more.
         tokio::task::yield_now().await;
+        // A panic in a handler ends the server, instead of being lost with its task.
         while let Some(finished) = tasks.try_join_next() {
             if let Some(panic) = finished.err().and_then(|error| error.try_into_panic().ok()) {
                 resume_unwind(panic);
@@ -118,6 +123,8 @@ async fn accept(
     Ok(())
 }
 
+/// Serves the one request of a connection. It calls `handler` repeatedly until the response is
+/// ready.
 async fn connection(stream: TcpStream, handler: impl Fn(&Request) -> Option<Response> + Clone) {
     let service = service_fn(move |request| {
         let handler = handler.clone();

@@ -1,22 +1,28 @@
-//! The start of a URL's path, which names a configuration. All routes exist below each one.
+//! A *mount* is the start of a URL's path, and names a *configuration*: the model with a variant,
+//! and with a number of suggested fixes applied. All routes of the server exist below each mount.
 //!
-//! So the server has no current configuration, and an open page or a link never changes its model.
+//! The server therefore does not have a current configuration, and an open page or a link always
+//! refers to the same configuration.
 
 use std::fmt;
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 
-/// Not `/variant/`, because a variant may be called `..`.
+/// The prefix is not `/variant/`, because a variant may be called `..`, which has a special meaning
+/// as a segment of a path.
 const VARIANT: &str = "/variant=";
 const FIX: &str = "/fix";
 const PREVIEW: &str = "/preview";
+/// The characters that are percent-encoded in the name of a variant.
 const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
 
-/// "/variant=fenced/fix". The default is empty, and names the configuration of the command line.
+/// A mount, such as `/variant=fenced/fix`. The default mount is empty, and names the configuration
+/// of the command line.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Mount {
     pub variant: Option<String>,
-    /// A fix can leave a violation, which has a fix of its own.
+    /// The number of fixes that are applied, one after another. A fix can leave a violation, which
+    /// has a fix of its own.
     pub fixes: usize,
     /// Whether the mount names the [preview](crate::Pending::Verdicts) of the command line's configuration.
     pub is_preview: bool,
@@ -62,7 +68,9 @@ impl Mount {
         }
     }
 
-    /// The configurations whose checks lead to this one, and then itself. That of the command line needs none.
+    /// The mounts whose checks are needed for this mount, in order and ending with this mount. Each
+    /// check finds the fix that the next mount applies. The command line's configuration is already
+    /// checked, so without a variant the chain starts at one fix.
     pub(super) fn chain(&self) -> impl Iterator<Item = Mount> {
         (usize::from(self.variant.is_none())..=self.fixes).map(|it| self.with_fixes(it))
     }
@@ -74,7 +82,7 @@ fn below<'a>(segment: &str, path: &'a str) -> Option<&'a str> {
     (rest.is_empty() || rest.starts_with('/')).then_some(rest)
 }
 
-/// Safe in markup and in a header.
+/// The text is safe to use in HTML and in an HTTP header without escaping.
 impl fmt::Display for Mount {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.is_preview {

@@ -1,11 +1,15 @@
-//! The header above a path: what it violates, and why.
+//! The HTML header of the page that shows one path. The header says which properties the path
+//! violates, and why.
+//!
+//! A *path* is a sequence of steps through the model. It is either a counterexample that the check
+//! has found, or a sequence that the user has chosen.
 
 use fencepost_report::html::parts::prose;
 use fencepost_trace::escape::markup;
 
 /// A property that a path violates or reaches.
 pub(super) struct Heading {
-    /// The CSS class and the label.
+    /// The CSS class and the label. The value is `REACHED`, `TOLERATED` or `VIOLATED`.
     pub kind: (&'static str, &'static str),
     pub property: &'static str,
     pub meaning: String,
@@ -22,9 +26,11 @@ impl Heading {
     }
 }
 
-/// Like the header of the entry page, but with the cause of this path. The causes of further violations are folded.
+/// Renders a header like the header of the entry page, but with the cause of this path's violation.
+/// The causes of further violations are collapsed.
 ///
-/// `jobs` is the line of the jobs, and `counterexample` is the property whose counterexample the path is.
+/// `jobs` is the text of the jobs, if jobs are checked. If the path is a counterexample,
+/// `counterexample` is the name of its property.
 pub(super) fn html(
     name: &str,
     jobs: Option<&str>,
@@ -58,9 +64,11 @@ pub(super) fn html(
     )
 }
 
-/// Why a path of the user's own has no second drawing, although a counterexample has a drawing with these options.
+/// Explains why a path that the user has chosen does not have a second drawing. A counterexample
+/// has a second drawing, which replays it with `options`.
 ///
-/// Each of the `counterexamples` is a property and an address. Only one link is shown, which `return.js` chooses.
+/// Each item of `counterexamples` is the name of a property and the URL of its counterexample. Only
+/// one link is visible, and `return.js` chooses that link.
 pub(super) fn without_comparison<'a>(
     options: &str,
     counterexamples: impl Iterator<Item = (&'a str, String)>,

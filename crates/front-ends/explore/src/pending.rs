@@ -16,7 +16,8 @@ pub enum Pending {
 }
 
 impl Pending {
-    /// For the menu of a `page`, as HTML.
+    /// The HTML message for the menu, which says what is still missing. `page` is the URL of the
+    /// page with the whole result.
     pub(super) fn notice(self, page: &str) -> String {
         let text = match self {
             Pending::Verdicts => &format!(

@@ -14,6 +14,7 @@ use crate::{Reloadable, ServeError, http, routes};
 pub struct Server {
     listener: TcpListener,
     addr: SocketAddr,
+    /// The host names to which a request may be addressed.
     hosts: AllowedHosts,
 }
 

@@ -1,4 +1,7 @@
-//! Calls the pipeline as `fencepost check --threads 1 --format html` does.
+//! Runs a check for the browser playground. It calls the pipeline in the same way as
+//! `fencepost check --threads 1 --format html`.
+//!
+//! The functions of `host` send intermediate results to the JavaScript worker while the check runs.
 
 use std::convert::Infallible;
 
@@ -14,6 +17,7 @@ use serde_json::{Value, json};
 use crate::host;
 use crate::input::{Input, invocation};
 
+/// Returns the reports as a JSON object, or the text of an error.
 pub(crate) fn check(input: &Input, limits: &Limits) -> Result<Value, Sanitised> {
     let (limits, invocation) = (limits.begun(), invocation());
     let file = input.file().map_err(rendered)?;
@@ -25,6 +29,7 @@ pub(crate) fn check(input: &Input, limits: &Limits) -> Result<Value, Sanitised> 
     let show = |stage: Stage, results: Results<'_>| {
         if stage == Stage::Verdicts {
             let style = ReportOptions::plain(invocation.clone());
+            // `true` says that this is the only model, and `false` turns off the verbose report.
             let text = stage.text(results, true, &style, false);
             host::decided(Sanitised::plain(&text).as_str());
         }
@@ -33,12 +38,14 @@ pub(crate) fn check(input: &Input, limits: &Limits) -> Result<Value, Sanitised> 
     let reports = match fencepost_pipeline::check(&[&file], &options, start, show) {
         Ok((reports, _)) => reports,
         Err(Error::Plan((_, error))) => return Err(rendered(error)),
+        // The pair is the failure and the model in which it occurred.
         Err(Error::Search(it)) => return Err(Sanitised::plain(&text::failure(&it.0, &it.1))),
     };
     let html = reports
         .html(&invocation)
         .map_err(|it| Sanitised::plain(&format!("error: {it}")))?;
-    // The time can also end during the search for a fix, or among further faults.
+    // The time limit can also be reached after the verdicts, during the search for a fix or while
+    // further faults are tried.
     let is_out_of_time = limits
         .spent
         .since
@@ -52,7 +59,8 @@ pub(crate) fn check(input: &Input, limits: &Limits) -> Result<Value, Sanitised> 
     }))
 }
 
-/// The input with the fix, if the check is that of one configuration.
+/// Returns the input with the suggested fix applied. Returns `None` if there is no fix, or if
+/// several configurations were checked.
 fn fixed(input: &Input, file: &ModelFile, reports: &Reports) -> Option<Input> {
     match (&reports.checks[..], &reports.jobs[..]) {
         ([check], []) => {

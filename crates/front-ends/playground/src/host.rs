@@ -1,18 +1,20 @@
-//! What the module tells its worker during a call.
+//! The JavaScript functions that the WebAssembly module calls during a check, to inform the web
+//! worker that runs the module.
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
 #[wasm_bindgen(js_namespace = fencepostHost)]
 extern "C" {
-    /// The command that makes the same check, before any search.
+    /// Reports the command line that runs the same check. It is called before any search.
     pub(crate) fn started(command: &str);
 
-    /// The states or zones of the current search.
+    /// Reports how many states the current search has visited. A model with real durations
+    /// counts *zones*, which are sets of states that differ only in their timers.
     pub(crate) fn progress(states: usize);
 
-    /// The verdicts as text, before the search for a fix or for further faults.
+    /// Reports the verdicts as text, before the search for a fix or for further faults.
     pub(crate) fn decided(text: &str);
 
-    /// The message of a panic. A trap follows.
+    /// Reports the message of a panic. A WebAssembly trap follows.
     pub(crate) fn panicked(message: &str);
 }

@@ -1,4 +1,8 @@
-//! Writes the options of `check [LOCK] --job …` as a file of jobs, for the download.
+//! Converts the options of `check [LOCK] --job …` to a TOML file of jobs, which the user can
+//! download from the playground.
+//!
+//! If the input names the model of a lock, the file gets a `[lock]` table with that model and its
+//! settings.
 
 use fencepost_document::SpecError;
 use fencepost_document::node::Value;
@@ -6,11 +10,13 @@ use fencepost_loader::{CLIENT_COUNT, Override, jobs};
 
 use crate::input::Input;
 
-/// A file has no equivalent of `--property`, so it requires those properties, which gives the same exit code.
+/// Returns the text of the file. A file does not have an equivalent of `--property`, so it lists
+/// those properties under `require`, which gives the same exit code.
 pub(crate) fn text(input: &Input) -> Result<String, SpecError> {
     let file = input.file().map_err(|mut errors| errors.remove(0))?;
     let options = input.options()?;
-    // Without a lock, a setting of one stays in the file, which is then rejected as the options are.
+    // If the input does not name a lock, a setting for a lock stays among the settings of the jobs.
+    // The file is then rejected, just as the options are.
     let (of_jobs, of_lock): (Vec<_>, Vec<_>) =
         (options.set.iter()).partition(|option| file.has_jobs() || jobs::is_key(option.key()));
     let value = |option: &Override| option.entry().node.value.written();
@@ -42,7 +48,7 @@ pub(crate) fn text(input: &Input) -> Result<String, SpecError> {
     Ok(lines.join("\n") + "\n")
 }
 
-/// The text as a string of TOML.
+/// Returns the text as a quoted TOML string.
 pub(crate) fn quoted(text: &str) -> String {
     Value::Text(text.to_owned()).written()
 }

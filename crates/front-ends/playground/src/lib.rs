@@ -1,5 +1,8 @@
-//! The functions that the playground's worker calls. Arguments and results are JSON, whose types are in
-//! `playground/src/protocol.mjs`.
+//! The WebAssembly module of the playground, which runs Fencepost in a browser.
+//!
+//! This file has the functions that the playground's web worker calls. Arguments and results are
+//! JSON, whose types are in `playground/src/protocol.mjs`. An *input* is the model and the settings
+//! that the user has entered on the page.
 
 mod check;
 mod describe;
@@ -14,14 +17,15 @@ use fencepost_language::syntax::tokens::keywords;
 use serde_json::json;
 use wasm_bindgen::prelude::*;
 
-/// Has panics and progress sent to the worker.
+/// Installs the hooks that send panics and the progress of searches to the worker.
 #[wasm_bindgen(start)]
 pub fn start() {
     std::panic::set_hook(Box::new(|panic| host::panicked(&panic.to_string())));
     fencepost_search::PROGRESS_OBSERVER.get_or_init(|| |it| host::progress(it.states));
 }
 
-/// The built-in models, the model of `fencepost new`, that of `--job`, and the keywords of the language.
+/// Returns the built-in models, the template of `fencepost new`, the ideal lock that `--job` uses,
+/// and the keywords of the model language.
 #[wasm_bindgen]
 #[must_use]
 pub fn catalogue() -> String {
@@ -43,7 +47,7 @@ pub fn describe(input: &str) -> Result<String, JsError> {
     Ok(describe::describe(&serde_json::from_str(input)?).to_string())
 }
 
-/// The jobs of an input as a file of their own, or the error of a setting.
+/// Returns the jobs of an input as a TOML file, or the error in one of the settings.
 #[wasm_bindgen(js_name = jobFile)]
 pub fn job_file(input: &str) -> Result<String, JsError> {
     let result = match job_file::text(&serde_json::from_str(input)?) {
@@ -53,7 +57,8 @@ pub fn job_file(input: &str) -> Result<String, JsError> {
     Ok(result.to_string())
 }
 
-/// The model of an input with its settings as a variant, or the reason why a file cannot have them.
+/// Returns the model of an input with the settings added as a variant, or the reason why a file
+/// cannot have these settings.
 #[wasm_bindgen(js_name = modelFile)]
 pub fn model_file(input: &str) -> Result<String, JsError> {
     let result = match model_file::with_settings(&serde_json::from_str(input)?) {

@@ -7,9 +7,10 @@ use fencepost_loader::{ModelFile, first};
 use crate::input::Input;
 use crate::job_file::quoted;
 
+/// The name of the added variant. It gets a suffix if the model already has a variant of this name.
 const VARIANT: &str = "as-checked";
 
-/// The text, and the name of the variant that has the page's check.
+/// Returns the text of the file, and the name of the variant that repeats the page's check.
 ///
 /// # Errors
 /// If the input has an error, or a setting that a variant cannot have.
@@ -23,7 +24,8 @@ pub(crate) fn with_settings(input: &Input) -> Result<(String, Option<String>), S
     let mut settings = Vec::from_iter(
         (entries.iter()).map(|entry| (entry.key.as_str(), entry.node.value.written())),
     );
-    // A file has no equivalent of `--property`, so it requires those properties. `--accept` adds to what the model accepts.
+    // A file does not have an equivalent of `--property`, so the variant lists those properties
+    // under `require`. `--accept` adds to the properties that the model already accepts.
     let own = entries.iter().find(|entry| entry.key == "accept");
     let accepted = own
         .or(root.entry("accept"))
@@ -56,6 +58,7 @@ pub(crate) fn with_settings(input: &Input) -> Result<(String, Option<String>), S
         quoted(&name),
         String::from_iter(lines)
     );
+    // Load the new text, so that a setting which a variant cannot have is reported now.
     ModelFile::parse(&input.file_name(), &text).map_err(first)?;
     Ok((text, Some(name)))
 }

@@ -1,5 +1,10 @@
-//! Limits a search that starts by itself, because the check's count of states only estimates its size.
-//! The user can pause any search in the same way.
+//! Limits the number of states that stateright's Explorer searches before the user asks for a full
+//! search.
+//!
+//! That search starts by itself, and the number of states in Fencepost's own check is only an
+//! estimate of its size. The search therefore gets an *allowance*, a number of states that it may
+//! still generate, and waits when the allowance is used up. "Run to completion" lifts the limit.
+//! Pausing a search sets its allowance to zero.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -12,7 +17,7 @@ use super::failure::Failure;
 /// The states that stateright may generate before the user has asked for its search.
 const STATES: usize = 200_000;
 
-/// Clones share it.
+/// The number of states that the search may still generate. All clones share this number.
 #[derive(Clone, Debug)]
 pub(super) struct Allowance(Arc<AtomicUsize>);
 
@@ -23,9 +28,12 @@ impl Default for Allowance {
 }
 
 impl Allowance {
-    /// Like [`Allowance::spend`], and it fails the search if the memory runs out.
+    /// Counts a state as [`Allowance::spend`] does, and also makes the search fail if the memory
+    /// runs out.
     pub(super) fn spend_within(&self, memory: &MemoryGuard, failure: &Failure) {
         self.spend(failure);
+        // The closure gives the largest single allocation to expect, which is estimated as half of
+        // the memory in use.
         if memory
             .limit(|| fencepost_memory::resident().unwrap_or(0) / 2)
             .is_some()
@@ -45,10 +53,12 @@ impl Allowance {
                 .try_update(Ordering::Relaxed, Ordering::Relaxed, take)
         };
         while spend().is_err() {
+            // `guard` unwinds this thread once the server has stopped, which ends the loop.
             failure.guard(|| std::thread::sleep(Duration::from_millis(50)));
         }
     }
 
+    /// Removes the limit.
     pub(super) fn lift(&self) {
         self.0.store(usize::MAX, Ordering::Relaxed);
     }
