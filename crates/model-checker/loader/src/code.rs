@@ -1,4 +1,9 @@
-//! Maps positions in the code that a model file embeds to locations in that file, and caches the results of parsing the code.
+//! Maps positions in the code that a model file embeds to locations in that file, and caches the
+//! results of parsing the code.
+//!
+//! A model file is TOML, and its strings contain code in Fencepost's model language. The parser
+//! sees only the code, so its offsets must be translated before an error can point into the file.
+//! The *library* is the model code that is built into Fencepost.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -13,10 +18,13 @@ use crate::escapes::Unescaped;
 /// A code text: part of a model file, an included file or a library component.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Source {
+    /// The whole file that contains the code.
     text: Arc<SourceText>,
+    /// The bytes of `text` that are the code.
     span: Range<usize>,
-    /// The code, if the span has TOML escapes.
+    /// The decoded code, if the span has TOML escapes.
     unescaped: Option<Arc<Unescaped>>,
+    /// The code with a library procedure appended, if `extend` has been called.
     extended: Option<Arc<Extended>>,
     /// The command that prints the whole text, if that is not a file on disk.
     pub(super) command: Option<Arc<str>>,
@@ -26,6 +34,7 @@ pub struct Source {
 #[derive(Debug, PartialEq, Eq)]
 struct Extended {
     code: String,
+    /// The length in bytes of the model's own code, at the start of `code`.
     own_length: usize,
     /// The call of the procedure. Messages about any part of the procedure point here.
     call: Span,
@@ -128,6 +137,7 @@ impl Source {
 
     /// The place in the whole file of a span of the code.
     pub fn place(&self, span: &Span) -> Location {
+        // An appended procedure is not in the file, so a span inside it is replaced by its call.
         let added = self
             .extended
             .as_ref()
@@ -165,7 +175,7 @@ fn content(string: &Location) -> Range<usize> {
     let quoted = ["'''", "\"\"\"", "'", "\""]
         .into_iter()
         .find_map(|quotes| Some((quotes, written.strip_prefix(quotes)?)));
-    // The value of `--set` needs no quotes.
+    // A value that comes from `--set` does not need to have quotes.
     let Some((quotes, rest)) = quoted else {
         return span;
     };

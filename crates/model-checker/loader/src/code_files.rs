@@ -1,4 +1,6 @@
 //! Lists the code files that a model names, without loading the model.
+//!
+//! A *code file* holds model code that a table includes with its `file` key.
 
 use std::path::{Path, PathBuf};
 
@@ -6,7 +8,8 @@ use fencepost_document::node::{Entry, Node};
 use fencepost_document::{SourceText, read, toml};
 use fencepost_language::settings::Override;
 
-/// The value of each `file` key in a model file, its variants and the overrides, as a path beside the model.
+/// Returns the value of each `file` key in a model file, its variants and the overrides. Each value
+/// is joined to the directory of the model.
 ///
 /// The model need not be valid, and the files need not exist.
 #[must_use]
@@ -27,7 +30,8 @@ pub fn in_node(node: &Node) -> Vec<&str> {
     (entries.flat_map(in_entry).chain(items.flat_map(in_node))).collect()
 }
 
-/// The key of a setting is a dotted path.
+/// The values of the `file` keys in one entry. The key of a setting can be a dotted path, such as
+/// `service.lock.file`, so only its last part is compared.
 fn in_entry(entry: &Entry) -> Vec<&str> {
     match (entry.key.rsplit('.').next(), entry.node.text()) {
         (Some("file"), Some(name)) => vec![name],

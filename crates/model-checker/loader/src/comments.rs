@@ -1,4 +1,7 @@
-//! Reads the comments that describe a parameter.
+//! Reads the TOML comments that describe a parameter of a model.
+//!
+//! The comment beside a key describes the parameter. The comments above the key can give
+//! an *instruction* for each value, which says what to do in the real code to get that value:
 //!
 //! ```toml
 //! # true: Take the token from `lockAndGetToken()`.
@@ -9,7 +12,8 @@ use std::collections::BTreeMap;
 
 use fencepost_document::Location;
 
-/// The comment at the end of a key's line; empty if there is none. No parameter contains `#`.
+/// The comment at the end of a key's line, or an empty string. The value of a parameter never
+/// contains `#`, so the first `#` starts the comment.
 pub(crate) fn beside(key: &Location) -> &str {
     let line = key.text().content[key.span().end..].lines().next();
     line.and_then(|line| line.split_once('#'))
@@ -28,7 +32,8 @@ pub(crate) fn above(key: &Location) -> Vec<&str> {
     lines
 }
 
-/// The paragraphs `# VALUE, VALUE: TEXT`, by value. Indented lines continue one.
+/// Parses paragraphs of the form `# VALUE, VALUE: TEXT`, and returns the text for each value. An
+/// indented comment line continues the paragraph above it.
 pub(crate) fn instructions<'a>(
     lines: impl IntoIterator<Item = &'a str>,
 ) -> BTreeMap<String, String> {

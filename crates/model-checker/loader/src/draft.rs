@@ -1,4 +1,7 @@
-//! Loads a model as an editor has it: unsaved, and perhaps not valid TOML.
+//! Loads a model for the language server, in the state that it has in an editor: unsaved, and
+//! perhaps not valid TOML.
+//!
+//! A `Recovered` document is what the TOML parser could read in spite of syntax errors.
 
 use fencepost_document::SpecError;
 use fencepost_document::node::Node;
@@ -14,7 +17,7 @@ pub use crate::storage::procedure::work_on_storage;
 use crate::variant::Validation;
 use crate::{ModelFile, Source, jobs};
 
-/// The code that `use` names.
+/// The code of the built-in library component that a `use` key names.
 #[must_use]
 pub fn library(name: &str) -> Option<Source> {
     Component::named(name).map(Component::source)
@@ -25,6 +28,7 @@ pub fn library(name: &str) -> Option<Source> {
 #[must_use]
 pub fn is_model(root: &Node) -> bool {
     let has = |table, key| root.get(table).is_some_and(|it| it.get(key).is_some());
+    // The key `code`, `file` or `use` counts only if its value looks like a value in a model.
     let has_code = |table: &Node| {
         let text = |key| table.entry(key).and_then(|it| it.node.text());
         let is_block = |it: &Node| it.place.text().content[it.place.span()].contains('\n');
@@ -41,6 +45,8 @@ pub fn is_model(root: &Node) -> bool {
         })
     };
     let has_job = |it: &Node| is_job(it) || it.list().is_some_and(|all| all.iter().any(is_job));
+    // A schedule file is not a model. Any other document is a model if it has code, clients with
+    // lists of steps, jobs, or one of two keys that are typical of models.
     file_kind::no_schedule(root).is_ok()
         && (tables.any(|it| has_code(&it.node))
             || root.entry("lock").is_some() && root.items_of("client").iter().any(has_steps)
@@ -98,11 +104,13 @@ pub fn details(error: &SpecError, label: &str) -> Vec<String> {
     label.into_iter().chain(notes).chain(help).collect()
 }
 
+/// The tokens of a text that can be names in the model language.
 fn names(text: &str) -> impl Iterator<Item = &str> {
     let tokens = tokens::lines(text).into_iter().flat_map(|it| it.tokens);
     tokens.filter(tokens::Token::can_be_name).map(|it| it.text)
 }
 
+/// Whether an offset in the file is inside the value of a `code` key.
 fn is_in_code(root: &Node, offset: usize) -> bool {
     let tables = WITH_CODE.iter().flat_map(|it| root.entries_of(it));
     let mut codes = tables.filter_map(|it| it.node.get("code"));

@@ -6,7 +6,7 @@ use std::ops::Range;
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Unescaped {
     pub(super) text: String,
-    /// For each byte of the text, where its character is written.
+    /// For each byte of `text`, the range of the written string that its character comes from.
     spellings: Vec<Range<usize>>,
 }
 
@@ -25,7 +25,7 @@ impl Unescaped {
         Unescaped { text, spellings }
     }
 
-    /// Where a span of the text is written.
+    /// Converts a span of the decoded text to the span of the written string.
     pub(super) fn written(&self, span: &Range<usize>) -> Range<usize> {
         let before = self.spellings[..span.end.min(self.spellings.len())].last();
         let end = before.map_or(0, |it| it.end);
@@ -34,7 +34,9 @@ impl Unescaped {
     }
 }
 
-/// The character and the length of a leading escape. A backslash at the end of a line stands for nothing.
+/// Decodes the escape at the start of `written`, and returns its character and its length in bytes.
+/// The character is `None` for a backslash at the end of a line, which only removes the whitespace
+/// after it. Returns `None` if the text does not start with a valid escape.
 fn escape(written: &str) -> Option<(Option<char>, usize)> {
     let rest = written.strip_prefix('\\')?;
     let hexadecimal = |digits: usize| {

@@ -1,4 +1,8 @@
-//! Recursive-descent evaluator for arithmetic in TOML values: `quorum = "wait-for + 1"`.
+//! Recursive-descent evaluator for arithmetic in TOML values, such as `quorum = "wait-for + 1"`.
+//!
+//! A name in an expression is a *parameter*, which the model's `[parameter]` table declares. A
+//! result is an `Amount`, which is a number or a duration. This file also evaluates the comparisons
+//! in `[[limit]]` tables.
 
 use fencepost_document::SpecError;
 use fencepost_document::characters::with_plain_spaces;
@@ -41,6 +45,8 @@ pub(super) fn field(field: &Field<'_>, parameters: &mut [Parameter]) -> Result<A
 
 /// Evaluates an expression and marks its parameters as used.
 fn expression(text: &str, parameters: &mut [Parameter]) -> Result<Amount, EvalError> {
+    // Expressions do not have a unary minus, so a negative duration goes directly to the parser of
+    // durations.
     if text.trim().starts_with('-') && duration::has_unit(text) {
         return literal(text);
     }
@@ -117,6 +123,7 @@ impl<'a> Relation<'a> {
             .into_iter()
     }
 
+    /// Whether the relation contains a literal duration, such as `10s`.
     pub(super) fn has_duration(&self) -> bool {
         let mut tokens = self.sides.iter().flatten();
         tokens.any(|it| duration::parse(it).is_ok() && duration::has_unit(it))
@@ -128,9 +135,12 @@ impl<'a> Relation<'a> {
             let left = evaluate(left, parameters, Amount::apply)?;
             let right = evaluate(right, parameters, Amount::apply)?;
             let difference = left.apply("-", right);
+            // An error about the subtraction is reworded to quote the comparison that the user
+            // wrote.
             let difference =
                 difference.map_err(|why| error(why.replace(" - ", &format!(" {sign} "))))?;
-            // The sign of the numerator gives the order. For example, `<=` holds if it contains the character for that order.
+            // The sign of the difference's numerator gives the order of the two sides. A comparison
+            // holds if it contains the character for that order: `<=` holds for `<` and for `=`.
             holds &= sign.contains(match difference.magnitude().terms().0 {
                 ..0 => '<',
                 0 => '=',
@@ -208,9 +218,11 @@ fn word(characters: &[char]) -> usize {
 }
 
 struct Evaluator<'a> {
+    /// The tokens that have not been read yet.
     tokens: &'a [String],
     parameters: &'a mut [Parameter],
     apply: Arithmetic,
+    /// The number of open parentheses.
     depth: usize,
 }
 
@@ -280,6 +292,7 @@ impl Evaluator<'_> {
         }
     }
 
+    /// Consumes and returns the next token if it is one of `signs`.
     fn next_of(&mut self, signs: &[&str]) -> Option<String> {
         let (token, rest) = self.tokens.split_first()?;
         if !signs.contains(&token.as_str()) {

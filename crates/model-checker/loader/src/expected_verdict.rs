@@ -1,4 +1,8 @@
-//! The verdicts that `expect` can name.
+//! The verdicts that the `expect` table of a model file can name.
+//!
+//! A *verdict* is the result for one property. A *bound* limits what is searched, as in "at most 1
+//! crash". A *goal* is a property that asks whether a situation can be reached. A proof
+//! is *vacuous* if the event that the property is about never happens.
 
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -11,9 +15,9 @@ pub enum ExpectedVerdict {
     ProvedWithinBounds,
     /// Does not hold.
     Violated,
-    /// An informational property has a witness.
+    /// An execution reaches the situation that a goal or an informational property describes.
     Reached,
-    /// A bound or a guard leaves it undecided.
+    /// A bound or a guard leaves the property undecided.
     Unknown,
 }
 
@@ -26,7 +30,7 @@ impl ExpectedVerdict {
         ExpectedVerdict::Reached,
     ];
 
-    /// The word for it, the same as in reports.
+    /// The word for this verdict, which is the same as in reports.
     #[must_use]
     pub fn word(self) -> &'static str {
         match self {
@@ -52,7 +56,9 @@ pub fn vacuous_word(verdict: ExpectedVerdict) -> Option<&'static str> {
 /// The expectation that a bound or a guard leaves a property undecided.
 pub(super) const UNKNOWN: &str = "unknown";
 
-/// A goal can be reached, and another property violated. `unlocked-write` takes both words.
+/// Whether this verdict can be expected for the property. A goal can be `reached` but not
+/// `violated`, and any other property can be `violated` but not `reached`. `unlocked-write` accepts
+/// both words.
 pub(super) fn fits(verdict: ExpectedVerdict, id: PropertyId, is_goal: bool) -> bool {
     match verdict {
         ExpectedVerdict::Proved

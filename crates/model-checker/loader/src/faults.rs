@@ -1,4 +1,7 @@
-//! The fault keys and their ranges. They can be overridden and swept even if the file omits them.
+//! The keys with which a model enables faults, and the ranges of their values.
+//!
+//! These keys are in the tables `adversary` (pauses, crashes and restarts), `network` and `clock`.
+//! `--set` and `sweep` can change them even if the file omits them.
 
 use std::ops::RangeInclusive;
 
@@ -27,7 +30,7 @@ pub(super) fn all(services: &[&str], clients: &[&str]) -> Vec<String> {
     .concat()
 }
 
-/// Each key globally and for each name.
+/// Returns `TABLE.KEY` for each key, and `TABLE.NAME.KEY` for each name in `of` and each key.
 fn of_table(table: &str, of: &[&str], keys: &[&str]) -> Vec<String> {
     let tables = of.iter().map(|name| format!("{table}.{name}"));
     let tables = std::iter::once(table.to_string()).chain(tables);
@@ -35,7 +38,8 @@ fn of_table(table: &str, of: &[&str], keys: &[&str]) -> Vec<String> {
     each.collect()
 }
 
-/// The range of a numeric key. Fault keys need not be in the file.
+/// The whole numbers that a fault key accepts, or `None` if the key is not a numeric fault key. The
+/// key does not have to be in the file.
 pub(super) fn numbers(key: &str) -> Option<RangeInclusive<u16>> {
     let parts: Vec<&str> = key.split('.').collect();
     match parts[..] {

@@ -1,17 +1,21 @@
-//! Fencing rules: how a resource rejects requests from stale lock holders.
+//! Fencing rules: how a resource rejects requests from clients that have lost the lock.
+//!
+//! The *resource* is the storage that the lock protects. A *token* is a number that increases with
+//! each grant of the lock, and that a client sends with its requests.
 
 /// The resource's fencing rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Fencing {
     /// Accept everything.
     Off,
-    /// Refuse a write whose token is below the highest accepted so far.
+    /// Reject a write whose token is below the highest token accepted so far.
     On,
-    /// As [`Fencing::On`], but reads also check and record the token.
+    /// Like [`Fencing::On`], but reads also check and record the token.
     Reads,
-    /// As [`Fencing::On`], but an equal token is refused too.
+    /// Like [`Fencing::On`], but an equal token is rejected too.
     Strict,
-    /// No token: accept a write only if the version is still the one that was read.
+    /// Optimistic locking, without a token: accept a write only if the data still has the version
+    /// that the client read.
     Cas,
     /// Accept only if the writer holds the lock at this instant, checked atomically with the write.
     Owner,
@@ -31,7 +35,7 @@ impl Fencing {
         Fencing::Ask,
     ];
 
-    /// The word for it in a model file and on the command line.
+    /// The name of the rule in a model file and on the command line.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {

@@ -1,4 +1,5 @@
-//! The `format` key. It lets an older program refuse a newer file, and has no effect on what a file means.
+//! The `format` key of a model file. It lets an older release of Fencepost reject a newer file, and
+//! has no effect on what a file means.
 
 use std::ops::RangeInclusive;
 
@@ -6,7 +7,7 @@ use fencepost_document::SpecError;
 use fencepost_document::fields::Field;
 use fencepost_document::node::Node;
 
-/// The format that `new` writes.
+/// The format that `fencepost new` writes.
 pub const CURRENT_FORMAT: u16 = 9;
 
 pub(super) const FORMATS: RangeInclusive<u16> = 1..=CURRENT_FORMAT;

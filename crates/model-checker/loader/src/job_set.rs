@@ -1,4 +1,9 @@
 //! Reads a [`JobSet`] from a file of jobs, with the properties that it requires and accepts.
+//!
+//! A *job* is the code that handles a request, a message or a scheduled run, described in one line.
+//! The *design* is the parsed jobs with their settings, and `Harms` is a set of their properties.
+//! An *omission* is something that the file must still state before its check can pass.
+//! An *ambiguity* is a word that probably does not mean what its author intended.
 
 use fencepost_document::fields::Fields;
 use fencepost_document::node::Node;
@@ -12,6 +17,7 @@ pub(crate) fn read(root: &Node) -> Result<JobSet, Vec<SpecError>> {
     let mut errors = Errors::default();
     let fields = errors.fields("", "model", root, &all_keys());
     let fields = errors.unless(|| fields)?.ok_or_else(Vec::new)?;
+    // This call only validates the `[lock]` table.
     named_lock(root)?;
     job_set(root, &fields).map_err(|error| vec![error])
 }

@@ -7,7 +7,8 @@ pub(super) use fencepost_document::keys::key;
 use fencepost_language::settings::client;
 use serde_json::{Map, Value, json};
 
-/// A `Key<()>` has no schema.
+/// A key of a model file. `S` is the function that builds the schema of its value, so a `Key<()>`
+/// does not have a schema.
 pub(super) type Key<S = fn() -> Value> = keys::Key<S>;
 
 /// The schema of each key, under the name that `rename` gives it.
@@ -44,6 +45,7 @@ pub(super) fn bound(range: &RangeInclusive<u16>) -> Value {
     json!({ "anyOf": [{ "const": "any" }, number(range)] })
 }
 
+/// How often a fault can happen: a number, `any` or `none`.
 pub(super) fn budget(range: &RangeInclusive<u16>) -> Value {
     json!({ "anyOf": [one_of(["any", "none"]), number(range)] })
 }
@@ -52,6 +54,7 @@ pub(super) fn list(items: Value, max: usize) -> Value {
     json!({ "type": "array", "items": items, "minItems": 1, "maxItems": max })
 }
 
+/// A string that is not blank.
 pub(super) fn words() -> Value {
     json!({ "type": "string", "pattern": r"\S" })
 }
@@ -60,6 +63,7 @@ pub(super) fn kebab_case() -> Value {
     json!({ "type": "string", "pattern": "^[a-z0-9]+(-[a-z0-9]+)*$" })
 }
 
+/// The regular expression for the name of a client.
 pub(super) fn client_name() -> String {
     format!("^[A-Za-z][A-Za-z0-9_-]{{0,{}}}$", client::MAX_NAME_LEN - 1)
 }
@@ -69,7 +73,8 @@ pub(super) fn with_unit() -> Value {
     json!({ "type": "string", "pattern": r"^([0-9]+(\.[0-9]+)? *[A-Za-zµ]+ *)+$" })
 }
 
-/// The schema of a value that either matches `ticks` or, for timed models, is a duration with a unit.
+/// The schema of a value that either matches the schema `ticks` or, in a model with real durations,
+/// is a duration with a unit.
 pub(super) fn or_duration(ticks: Value) -> Value {
     json!({ "anyOf": [ticks, with_unit()] })
 }

@@ -12,7 +12,7 @@ use crate::evaluate;
 /// A value in a form that all its spellings share.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Meaning {
-    /// Zero needs no unit.
+    /// Zero, with or without a unit, so that `0` equals `0s`.
     Zero,
     Amount(Amount),
     List(Vec<Meaning>),
@@ -39,9 +39,10 @@ impl Meaning {
     }
 }
 
-/// A number or a duration, or arithmetic on such.
+/// Evaluates a number, a duration, or an expression that has only numbers and durations.
 fn constant(node: &Node) -> Option<Amount> {
-    // Most texts are words or code, for which the evaluator would compose an error.
+    // Most strings are words or code. They are skipped here, because the evaluator would build an
+    // error message for each of them.
     let is_word =
         |text: &str| !text.starts_with(|first: char| first.is_ascii_digit() || first == '(');
     if node.text().is_some_and(is_word) {

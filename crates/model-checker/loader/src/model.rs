@@ -1,4 +1,11 @@
-//! [`Model`]: one configuration of a model file, after its variant and overrides are applied and its code is resolved.
+//! [`Model`]: one configuration of a model file, after its variant and overrides are applied and
+//! its code is resolved.
+//!
+//! A *variant* is a named set of settings in the file, and an *override* is a setting from the
+//! command line. A file in the *short form* has only settings, and a file in the *long form* has
+//! code. A *storage* is the built-in store that `--storage` selects, and the *work* is a client's
+//! read and write of that storage. A *timed* model has real durations, and any other model counts
+//! time in *ticks*. The *adversary* decides which faults happen.
 
 use std::sync::{Arc, OnceLock};
 
@@ -29,7 +36,7 @@ pub struct Model {
     pub parameters: Vec<fencepost_language::resolve::declaration::Parameter>,
     pub(super) bounds: Vec<String>,
     pub(super) fencing: Option<Fencing>,
-    /// The storage that has replaced the model's own.
+    /// The storage that has replaced the model's own store, if any.
     pub storage: Option<Storage>,
     /// The settings of the single faults that the report on a storage lists. A model without a storage has the default value here.
     pub storage_faults: StorageFaults,
@@ -41,6 +48,7 @@ pub struct Model {
     pub accepted: Vec<PropertyId>,
     /// The analysis of the data that clients share. It is computed when it is first needed.
     pub(super) shared_data: OnceLock<SharedData>,
+    /// The one-line summary of the settings.
     pub(super) line: String,
     /// The phrases of the one-line summary, `line`, that describe crashes, clocks and the network.
     pub(super) environment: Vec<String>,
@@ -48,10 +56,11 @@ pub struct Model {
     pub(super) warnings: Vec<Warning>,
     /// The limits of the real system that the parameters do not meet.
     pub broken_limits: Vec<BrokenLimit>,
+    /// The settings of the short form, if the file is in that form.
     pub(super) short: Option<Arc<Short>>,
     /// The numeric settings of a long form.
     pub(super) set: Vec<(String, u16)>,
-    /// What the file must still state. A model with an omission is searched, but its check cannot pass.
+    /// What the file must still state. An incomplete model is searched, but its check cannot pass.
     pub omissions: Vec<SpecError>,
 }
 
@@ -64,17 +73,21 @@ pub struct StorageWork {
     pub timeout: String,
     /// Candidate fixes for a lock that fails even without a fault. Each candidate is a list of values for `--set`.
     pub repairs: Vec<Vec<String>>,
-    /// The value of `work`, if the model has that parameter.
+    /// The longest time that the work takes, which is the value of `work`. `None` if the model does
+    /// not have that parameter.
     pub longest: Option<String>,
-    /// Whether `unlock` is `before-commit`.
+    /// Whether the client releases the lock before it commits, because `unlock` is `before-commit`.
     pub unlocks_early: bool,
-    /// The setting that stops the work when the lock is in doubt. `None` if the model names no such setting.
+    /// The setting that stops the work when the client may have lost the lock. `None` if the model
+    /// does not name such a setting.
     pub stopping: Option<Stopping>,
+    /// What can happen to the calls that the work makes to the store.
     pub(crate) delivery: Delivery,
 }
 
 impl Model {
-    /// The model in which a step takes at most one tick. See [`Program::without_lockstep`].
+    /// The same model, but a step takes at most one tick instead of exactly one tick, so that
+    /// threads can overtake each other. See [`Program::without_lockstep`].
     #[must_use]
     pub fn without_lockstep(&self) -> Model {
         Model {
@@ -95,7 +108,8 @@ impl Model {
         std::iter::successors(Some(self), larger)
     }
 
-    /// The model with as much room for messages as a search has given to another program, as far as that fits.
+    /// Enlarges the model's links until they hold as many messages as the links of `other`, which a
+    /// search may have enlarged. If the links cannot grow that far, returns the largest version.
     #[must_use]
     pub fn with_links_like(self, other: &Program) -> Model {
         let lacks_room =
@@ -156,7 +170,8 @@ impl Model {
         client.map_or("", |client| &client.name)
     }
 
-    /// When a client first requests the lock. Only an untimed short form can fix a tick.
+    /// When a client first requests the lock. Only a short-form model that counts ticks can specify
+    /// a tick for this.
     #[must_use]
     pub fn arrives(&self, client: ClientId) -> Arrival {
         let setup = self

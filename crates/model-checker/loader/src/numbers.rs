@@ -1,4 +1,7 @@
-//! Accessors for a model's numeric settings, used by sweeps, schedules and the study guide.
+//! Accessors for a model's numeric settings, used by `sweep`, by schedules and by `study`.
+//!
+//! Times are in *ticks*, the model's unit of time. A *timed* model has real durations instead, so
+//! these accessors do not report its times.
 
 use fencepost_language::program::{Bound, ClientId, Ticks};
 
@@ -30,13 +33,14 @@ impl Model {
         lock.map_or(0, |lock| self.program.services[lock.service].servers)
     }
 
-    /// The quorum of the first lock; 0 without a lock.
+    /// How many servers must agree to grant the first lock; 0 without a lock.
     #[must_use]
     pub fn quorum(&self) -> u8 {
         self.program.locks.first().map_or(0, |lock| lock.quorum)
     }
 
-    /// The longest pause that any rule allows, in ticks; nothing if one has no bound or the model is timed.
+    /// The longest pause that any rule allows, in ticks. `None` if there are no rules, if a rule
+    /// does not limit the length, or if the model is timed.
     #[must_use]
     pub fn longest_pause(&self) -> Option<Ticks> {
         let lengths = self.program.adversary.pauses.iter().map(|rule| rule.length);
@@ -47,7 +51,8 @@ impl Model {
             .filter(|_| self.program.timing.is_none())
     }
 
-    /// The numeric keys and their values, omitting unbounded ones and durations.
+    /// The numeric keys and their values. Keys whose value is unlimited or a real duration are left
+    /// out.
     #[must_use]
     pub fn numbers(&self) -> Vec<(String, u16)> {
         match &self.short {
@@ -57,6 +62,7 @@ impl Model {
     }
 }
 
+/// The numeric settings of a short-form model, which has settings instead of code.
 fn of_short(short: &Short) -> Vec<(String, u16)> {
     let lock = &short.lock;
     let ticks = |time: Bound| time.filter(|_| !short.times.is_timed());

@@ -1,4 +1,8 @@
-//! Finds the [omissions](Model::omissions) in a model's code: what it must still say, and what no search can check.
+//! Finds the [omissions](Model::omissions) in a model's code.
+//!
+//! An *omission* makes a model incomplete. It is something that the code must still state, or a
+//! construct that no search can check. An incomplete model is still searched, but its check cannot
+//! pass.
 
 use fencepost_document::SpecError;
 use fencepost_language::failed_calls::timeout_in_handler;
@@ -16,7 +20,8 @@ impl Model {
             .collect()
     }
 
-    /// The omissions that a change of another model's settings has brought.
+    /// The omissions that this model has and `other` does not have. If this model is `other` with
+    /// changed settings, these are the omissions that the change has caused.
     pub fn omissions_beyond<'a>(&'a self, other: &'a Model) -> impl Iterator<Item = &'a SpecError> {
         let is_known = |own: &SpecError| {
             let mut known = other.omissions.iter();
@@ -25,7 +30,8 @@ impl Model {
         self.omissions.iter().filter(move |own| !is_known(own))
     }
 
-    /// A mark names its lock if its client can hold several.
+    /// Finds an `indefinitely` that does not name a lock, although its client can hold several
+    /// locks. This annotation (a *mark*) says that a holder may keep its lock forever on purpose.
     fn unnamed_lock(&self) -> Option<SpecError> {
         let (code, pc, lock) = self.program.unnamed_mark()?;
         let code = &self.program.codes[code];
@@ -40,6 +46,8 @@ impl Model {
         )]))
     }
 
+    /// Finds a handler that would have to wait for the timeout of a lost call. A handler cannot
+    /// wait, because it must finish in one step.
     fn timeout_in_handler(&self) -> Option<SpecError> {
         let (code, line) = timeout_in_handler(&self.program)?;
         let error = SpecError::at(
@@ -51,10 +59,12 @@ impl Model {
              call fails immediately"]))
     }
 
-    /// `call` of `library/api` takes a job. With the lock's token, every attempt would be a new one.
+    /// Finds a call of the operation `call` of `library/api` whose argument is the lock's token.
+    /// The argument must identify the job. With the token, every attempt would count as a new job.
     fn token_as_job(&self) -> Option<SpecError> {
         let program = &self.program;
         let place = program.codes.iter().find_map(|code| {
+            // An expression is a token if the same code passes it to `hold`.
             let is_token = |value: &Expr| {
                 let mut lines = code.lines.iter();
                 lines.any(|line| matches!(line, Instruction::Hold { with: Some(token), .. } if token == value))

@@ -1,4 +1,8 @@
-//! Where a text comes from: a file on disk, the catalogue, or the expansion of a short form.
+//! Says where a text comes from: a file on disk, the catalogue of built-in models, or an expansion.
+//!
+//! The *origin* of a text is the name that messages use for it: a path, with a suffix if the text
+//! is not a file on disk. An *expansion* is the model with code that Fencepost generates from a
+//! short-form model, which has only settings.
 
 use fencepost_language::syntax::ast::Span;
 
@@ -7,6 +11,7 @@ use crate::code::Source;
 /// The suffix of a catalogue model's origin.
 pub const BUILT_IN: &str = " (built in)";
 
+/// The suffix of an expansion's origin.
 const IN_FULL: &str = " (in full)";
 
 /// The file path of an origin; for a catalogue model, its path in the repository.
@@ -14,7 +19,7 @@ pub fn path_of(origin: &str) -> &str {
     origin.trim_suffix(BUILT_IN)
 }
 
-/// Whether the text is part of Fencepost, and no file on disk.
+/// Whether the text is part of Fencepost, instead of a file on disk.
 #[must_use]
 pub fn is_built_in(origin: &str) -> bool {
     origin.ends_with(BUILT_IN)

@@ -1,9 +1,12 @@
-//! The key `pace` of a client, in either form.
+//! The key `pace` of a client, which says how long each step of the client takes. Both the short
+//! form and the long form of a model file have this key.
+//!
+//! A *tick* is the model's unit of time.
 
 use fencepost_document::SpecError;
 use fencepost_document::fields::Fields;
 
-/// Without the key, a step takes at most one tick.
+/// A value of `pace`. Without the key, a step takes at most one tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Pace {
     /// A step takes any time.

@@ -15,7 +15,9 @@ pub fn text() -> Result<String, serde_json::Error> {
     serde_json::to_string_pretty(&schema()).map(|text| text + "\n")
 }
 
-/// Uses draft 7, which editors' TOML extensions support. The form is detected as in the loader.
+/// Builds the schema in draft 7, which editors' TOML extensions support. The conditions detect the
+/// form of the file as the loader does. The forms are the long form (with code), a file of jobs,
+/// and the short form (only settings).
 fn schema() -> Value {
     json!({
         "$schema": "http://json-schema.org/draft-07/schema#",

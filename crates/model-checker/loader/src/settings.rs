@@ -1,4 +1,7 @@
 //! A model's settings as a flat key-value map, for computing differences between variants.
+//!
+//! A *variant* is a named set of settings in a model file. The keys are dotted paths, spelled as
+//! `--set` takes them.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -13,6 +16,7 @@ use crate::storage::unlock;
 /// The layer, or precedence, of a variant's settings. Variants override the model, and the command line overrides variants.
 pub(crate) const VARIANT_LAYER: usize = 1;
 
+/// The tables whose keys describe faults.
 const FAULTS: [&str; 3] = ["adversary", "network", "clock"];
 
 /// Table names omitted from keys: `--set fence=reads`, not `--set parameter.fence.value=reads`.
@@ -75,6 +79,8 @@ pub(super) fn leaves(root: &Node) -> Vec<(String, &Node)> {
     leaves
 }
 
+/// Adds every value at or below `node` to `leaves`. A list of tables with names, such as
+/// `[[client]]`, is treated as a table whose keys are these names.
 fn collect<'a>(path: Vec<&'a str>, node: &'a Node, leaves: &mut Vec<(String, &'a Node)>) {
     let below = |key: &'a str| [&path[..], &[key]].concat();
     match &node.value {
@@ -108,8 +114,9 @@ impl Settings {
         Settings(leaves(root).into_iter().map(setting).into_map())
     }
 
-    /// Overrides that each make the model smaller: half of a number, one client or server less, or no pauses. The
-    /// model may reject some of them.
+    /// Overrides that each make the model smaller: half of a number, one client or server fewer, or
+    /// no pauses. At least two copies of a client and one server remain. The model may reject some
+    /// of the overrides.
     #[must_use]
     pub fn smaller(&self) -> Vec<Override> {
         let smaller = |(key, value): (&str, &str)| {

@@ -1,6 +1,6 @@
 //! The template of `fencepost new`: a small commented model that passes its check.
 
-/// The text of a new model of this name, in kebab-case.
+/// The text of a new model. `name` must be in kebab-case.
 #[must_use]
 pub fn text(name: &str) -> String {
     TEMPLATE.replace("NAME", name)

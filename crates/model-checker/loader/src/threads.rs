@@ -1,6 +1,8 @@
 //! Requires each thread of a client that holds a lock to state whether the thread works under the lock.
 //!
-//! A thread that does not work under the lock is declared `background`.
+//! A thread *works under the lock* if it relies on the lock being held, which its code says with
+//! `hold` or `under`. A thread that does not work under the lock, such as a thread that only renews
+//! it, is declared `background`.
 
 use fencepost_document::SpecError;
 use fencepost_document::collections::OrderBy;
@@ -11,7 +13,8 @@ use fencepost_language::syntax::ast::{Item, Span};
 use crate::code::Source;
 use crate::model::Model;
 
-/// Only a thread with a name can be `background`.
+/// The declaration to suggest for an unnamed thread, because only a thread with a name can be
+/// `background`.
 const UNNAMED: &str = "thread NAME, background";
 
 /// The declaration of a thread.
@@ -46,6 +49,8 @@ impl Declaration {
         let (number, thread) = threads.find(|(_, it)| it.code == code)?;
         let source = usize::from(program.codes[code].source);
         let text = sources.get(source)?.code();
+        // Parse the source again to find the declaration. `number` is the position of the thread
+        // among the threads of its client.
         let items = fencepost_language::parse(text).0.items.into_iter();
         let item = items
             .filter(|it| matches!(it.node, Item::Thread { .. }))
@@ -66,13 +71,16 @@ impl Declaration {
     }
 }
 
-/// One omission for each thread that may never be at work, and does not say `background`.
+/// Returns an error for each thread that is not declared `background`, although it can run while
+/// its client holds the lock without ever working under the lock. These errors make the model
+/// incomplete.
 pub(crate) fn undeclared(model: &Model) -> Vec<SpecError> {
     let undeclared = model.program.annotations.work.undeclared.iter();
     let mut threads: Vec<_> = undeclared
         .filter_map(|it| Declaration::of(model, *it))
         .collect();
-    // Copies with their own parameters have the same text.
+    // Copies of a client that have their own parameters share one declaration, which is reported
+    // only once.
     threads.order_by(|it| (it.source, it.span.start));
     threads.dedup_by_key(|it| (it.source, it.span.start));
     let otherwise = "if the thread only acquires, renews, watches or releases the lock, write `{}`";

@@ -1,4 +1,4 @@
-//! The `kind` of a variant.
+//! The `kind` of a variant, which is a named set of settings in a model file.
 
 /// How a variant relates to the system that the model describes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -32,7 +32,7 @@ impl VariantKind {
         }
     }
 
-    /// Whether a user of the current release can run it.
+    /// Whether a user of the system's current release can run a variant of this kind.
     #[must_use]
     pub fn is_available(self) -> bool {
         matches!(self, VariantKind::AsShipped | VariantKind::Configurable)

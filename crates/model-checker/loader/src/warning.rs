@@ -1,6 +1,7 @@
 //! Warnings about a model file.
 
-/// Something in a valid model that its author probably did not mean. By itself, it fails no check.
+/// Something in a valid model that its author probably did not mean. By itself, a warning does not
+/// fail a check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Warning {
     /// The file.

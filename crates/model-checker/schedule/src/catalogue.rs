@@ -1,4 +1,7 @@
-//! The built-in schedules of `models/schedules/`, and resolution of a SCHEDULE argument.
+//! Finds the schedule that the argument of `fencepost run` names: a file, or a built-in schedule
+//! from `models/schedules/`.
+//!
+//! A *schedule* is a file that fixes one execution of a model.
 
 use std::path::Path;
 

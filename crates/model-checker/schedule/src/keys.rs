@@ -1,4 +1,7 @@
 //! The TOML keys of a schedule file, each with an example value for diagnostics.
+//!
+//! A *schedule* fixes one execution of a model, for `fencepost run`. The three lists are the keys
+//! at the top level, in a `[[client]]` table, and in one of a client's `pauses`.
 
 use fencepost_document::keys::{Key, key};
 

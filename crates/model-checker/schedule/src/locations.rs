@@ -1,4 +1,8 @@
-//! Source locations of a plan's parts, used to report an [`Obstacle`] in the schedule file.
+//! Remembers where each part of a schedule is written, so that an [`Obstacle`] can be reported at
+//! its place in the file.
+//!
+//! A *schedule* fixes one execution of a model. An *obstacle* is the reason why the model cannot
+//! follow the schedule.
 
 use fencepost_document::SpecError;
 use fencepost_document::text::Location;
@@ -11,12 +15,13 @@ use crate::obstacle::{Obstacle, SchedulePart};
 pub(super) struct Locations {
     pub file: Location,
     pub clients: Vec<ClientLocations>,
+    /// The location of each entry of the key `happens`, which lists events such as a crash.
     pub happens: Vec<Location>,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct ClientLocations {
-    /// The `arrives` value, or else the name.
+    /// The location of the client's `arrives` value, or else of its name.
     pub client: Location,
     pub pauses: Vec<Location>,
     pub steps: Vec<Location>,
@@ -43,6 +48,8 @@ impl Locations {
         diagnostic.help(obstacle.help(model))
     }
 
+    /// The most precise location that is known: the part itself, or else its client, or else the
+    /// file.
     fn place(&self, client: ClientId, spot: SchedulePart) -> &Location {
         let locations = self.clients.get(usize::from(client));
         let place = match spot {

@@ -1,4 +1,5 @@
-//! Resolves the key `model` of a schedule or of a named lock.
+//! Loads the model that the key `model` names, either in a schedule file or in the `[lock]` table
+//! of a file of jobs.
 
 use std::path::Path;
 
@@ -8,7 +9,7 @@ use fencepost_document::fields::Field;
 use fencepost_document::wording::{listed, quoted};
 use fencepost_loader::ModelFile;
 
-/// A name of the catalogue, or a path relative to `directory`.
+/// Loads the model. The value is the name of a built-in model, or a path relative to `directory`.
 ///
 /// # Errors
 /// If there is no such model, or it is invalid.

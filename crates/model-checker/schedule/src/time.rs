@@ -1,4 +1,7 @@
-//! Parses the times of a schedule: ticks, or durations since the start in a timed model.
+//! Parses the times in a schedule, which is a file that fixes one execution of a model.
+//!
+//! A model normally counts time in *ticks*. A *timed* model has real durations, and its times are
+//! durations since the start, which these functions return in nanoseconds.
 
 use fencepost_document::characters::with_plain_spaces;
 use fencepost_document::fields::{Field, must_be};
@@ -8,7 +11,7 @@ use fencepost_language::program::Program;
 
 const MAX_TICK: u16 = 10_000;
 
-/// Reads a time of at least `least`, which is 0 or 1.
+/// Reads a time of at least `min`, which is 0 or 1.
 pub(super) fn read(field: &Field<'_>, min: u16, program: &Program) -> Result<u64, SpecError> {
     if program.timing.is_none() {
         let time = field.whole(min..=MAX_TICK).map(u64::from);
@@ -26,7 +29,9 @@ pub(super) fn read(field: &Field<'_>, min: u16, program: &Program) -> Result<u64
     }
 }
 
-/// Splits an entry such as `"16 write"` or `"1.5 s write"`. The example has a tick.
+/// Splits an entry such as `"16 write"` or `"1.5 s write"` into its time and the rest. `noun` and
+/// `example` are for the error message. The example must start with a tick, to which the message
+/// adds a unit if the model is timed.
 pub(super) fn entry(
     node: &Node,
     noun: &str,
@@ -36,7 +41,7 @@ pub(super) fn entry(
     entry_until(node, noun, example, program, MAX_TICK.into())
 }
 
-/// As [`entry`], with another limit for ticks.
+/// Like [`entry`], but the highest tick that is allowed is `max_tick`.
 pub(super) fn entry_until(
     node: &Node,
     noun: &str,
@@ -57,6 +62,7 @@ pub(super) fn entry_until(
     let text = with_plain_spaces(node.text().unwrap_or_default());
     let (time, what) = first_word(&text).ok_or_else(malformed)?;
     if program.timing.is_some() {
+        // The unit can be a separate word, as in `1.5 s write`.
         let with_space = first_word(what).filter(|it| {
             !duration::has_unit(time) && ["ns", "us", "ms", "s", "m", "h", "d"].contains(&it.0)
         });
@@ -84,6 +90,7 @@ fn nanos(text: &str, node: &Node) -> Result<u64, SpecError> {
         .map_err(|cause| SpecError::at(&node.place, cause, "this model has real durations, so this must be a time with a unit"))
 }
 
+/// The advice for a time with a unit in a model that counts ticks.
 fn needs_step(text: &str) -> Option<&'static str> {
     duration::has_unit(text).then_some(
         "a time with a unit needs a model with real durations: add `\"time.step\" = \"10ms\"` \

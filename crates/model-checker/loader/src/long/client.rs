@@ -13,6 +13,9 @@ use super::{parameter, program_text, without_clients};
 use crate::keys;
 use crate::pace::Pace;
 
+/// Adds all clients to the model's declaration, `reader.decl`. The flags in `reader.broken` record
+/// what is missing after an error, so that later stages do not report errors that only follow from
+/// it.
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     if fields.optional("client").is_none() && without_clients::is_allowed(&reader.decl) {
         return;
@@ -33,7 +36,8 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         let error = SpecError::at(&field.node.place, title, "too many clients");
         let help = "use fewer `copies`: two or three clients are enough to find most bugs";
         reader.errors.push(error.help([help]));
-        // The resolver would only add that their threads and nodes are too many as well.
+        // These flags keep the resolver from also reporting that there are too many threads and
+        // nodes.
         reader.broken.lacks_code = true;
         reader.broken.lacks_service = true;
     }
@@ -80,6 +84,7 @@ fn read(reader: &mut Reader<'_>, entry: &Entry, names: &mut Names) {
     }
 }
 
+/// Reads the key `on`, which names the node (the machine) on which a client runs.
 fn node_name(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<String> {
     let name = field.text();
     let name = name.and_then(|name| super::reader::name_at("a node", name, &field.node.place));
@@ -118,6 +123,7 @@ fn copies(
     }
 }
 
+/// A copy that has only a name, and no node or parameters of its own.
 fn plain(name: String) -> CopyDecl {
     CopyDecl {
         name,
@@ -126,6 +132,8 @@ fn plain(name: String) -> CopyDecl {
     }
 }
 
+/// Reads one item of the list `copies`. The item is a name, or a table in which every key except
+/// `name` and `on` is a parameter of this copy.
 fn copy(
     reader: &mut Reader<'_>,
     field: &Field<'_>,
@@ -172,9 +180,11 @@ fn copy(
     })
 }
 
+/// Keeps the names of the copies unique.
 struct Names {
     /// Explicit names, which generated names must avoid.
     given: Vec<String>,
+    /// The names that copies have received so far.
     used: Vec<String>,
 }
 

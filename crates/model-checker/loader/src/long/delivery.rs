@@ -1,8 +1,9 @@
 //! Reads the delivery keys of `[network]` and `[network.SERVICE]`: `delay`, `under-way` and
 //! `reorder`.
 //!
-//! Service settings override global ones. An unbounded delay needs `under-way`, the bound on
-//! messages in flight, to keep the state space finite.
+//! The settings of a service override the global settings. An unbounded delay needs `under-way`,
+//! the bound on messages in flight, to keep the state space finite. A *timed* model has real
+//! durations, and any other model counts time in *ticks*.
 
 use std::ops::Range;
 
@@ -50,13 +51,16 @@ fn delay_entry<'a>(entries: &'a [Entry], service: &str) -> Option<&'a Entry> {
     own.or(named(DELAY))
 }
 
+/// Applies the delivery keys among `entries` to the services whose indices are in `of`. `table` is
+/// the path of the entries' table, for error messages.
 fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, table: &str) {
     let named = |key: &str| entries.iter().find(|entry| entry.key == key);
     if let Some(entry) = named(DELAY)
         && let Some(delay) = delay(reader, entry, format!("{table}.{DELAY}"))
     {
         for service in &mut reader.decl.services[of.clone()] {
-            // Keep the inherited settings.
+            // A new delay keeps the `reorder` and `under-way` that the service has inherited from
+            // `[network]`.
             let before = service.delay;
             service.delay = delay.map(|delay| Delay {
                 reorders: before.is_some_and(|delay| delay.reorders),
@@ -73,6 +77,8 @@ fn of_services(reader: &mut Reader<'_>, entries: &[Entry], of: Range<usize>, tab
         let max = max.and_then(|max| u8::try_from(max).ok()).unwrap_or(1);
         let services = reader.decl.services[of.clone()].iter_mut();
         let delays = services.filter_map(|service| service.delay.as_mut());
+        // This sets the limit for each service that has a delay. It is an error if no service has a
+        // delay.
         if delays.map(|delay| delay.under_way = Some(max)).count() == 0 {
             reader.errors.push(needs_delay(entry, table));
         }
@@ -120,6 +126,7 @@ fn delay(reader: &mut Reader<'_>, entry: &Entry, path: String) -> Option<Option<
         return Some(None);
     }
     if matches!(&node.value, Value::Text(word) if word == "any") {
+        // The shortest delay in a model that counts ticks is one tick.
         let min = if reader.times.is_timed() { 0 } else { 1 };
         return Some(Some(Delay {
             endless: true,

@@ -1,4 +1,8 @@
-//! Reads `[[limit]]`: the values that the real system accepts for the model's parameters.
+//! Reads the `[[limit]]` tables, which say what values the real system accepts for the model's
+//! parameters.
+//!
+//! The `rule` of a limit is a comparison, such as `2 * heartbeat < ttl`. A limit is *broken* if the
+//! comparison is false for the configured values, which gives a warning and not an error.
 
 use fencepost_document::SpecError;
 use fencepost_document::fields::{Field, Fields};
@@ -10,7 +14,7 @@ use crate::broken_limit::BrokenLimit;
 use crate::evaluate::{EvalError, Relation};
 use crate::{Warning, keys};
 
-/// Validates all limits, and returns the broken ones.
+/// Validates all limits, and returns the limits that are broken.
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Vec<BrokenLimit> {
     let list = fields.optional("limit");
     let list = list.and_then(|it| reader.errors.take(it.list("tables; write `[[limit]]`")));
@@ -24,6 +28,8 @@ pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Vec<Brok
         .collect()
 }
 
+/// Reads one limit, and evaluates it with the parameters of each client until a client breaks it.
+/// Returns `None` if the limit holds or does not apply.
 fn read(reader: &Reader<'_>, fields: &Fields<'_>) -> Result<Option<BrokenLimit>, SpecError> {
     let field = fields.required("rule")?;
     let (rule, place) = (field.text()?, &field.node.place);
@@ -32,6 +38,7 @@ fn read(reader: &Reader<'_>, fields: &Fields<'_>) -> Result<Option<BrokenLimit>,
     let reason = fields.optional("reason").map(|it| it.text()).transpose()?;
     let when = fields.optional("when");
     let when = when.map(|it| flag(reader, &it)).transpose()?;
+    // A rule with a real duration does not apply to a model that counts time in ticks.
     if relation.has_duration() && !reader.times.is_timed() {
         return Ok(None);
     }
@@ -49,7 +56,9 @@ fn read(reader: &Reader<'_>, fields: &Fields<'_>) -> Result<Option<BrokenLimit>,
                 let reason = reason.map(|it| format!(": {it}")).unwrap_or_default();
                 format!("the limit `{rule}` is broken by {values}{reason}")
             }
-            // After another error, a parameter can be a placeholder.
+            // A rule that cannot be evaluated is an error only in a model without overrides
+            // (`as_written`) and without other errors. After another error, a parameter can be a
+            // placeholder.
             Err(why) if reader.as_written && reader.errors.is_empty() => return Err(invalid(why)),
             Err(why) => format!("the limit `{rule}` cannot be checked: {}", why.what),
         };
@@ -77,6 +86,8 @@ fn value<'a>(scope: &'a [Parameter], name: &str) -> Option<&'a Constant> {
     scope.iter().find(|it| it.name == name).map(|it| &it.value)
 }
 
+/// Reads the key `when`, which names a boolean parameter. The limit does not apply if that
+/// parameter is false.
 fn flag<'a>(reader: &Reader<'_>, field: &Field<'a>) -> Result<&'a str, SpecError> {
     let (name, all) = (field.text()?, reader.decl.parameters.iter());
     let flags = all.filter(|it| matches!(it.value, Constant::YesNo(_)));

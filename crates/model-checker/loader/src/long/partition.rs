@@ -1,6 +1,8 @@
-//! Reads `[network] partition`: a budget, or a table of `between`, `times` and `length`.
+//! Reads the key `partition` of `[network]`, which lets the network split.
 //!
-//! By default any machines can be separated, for any length of time.
+//! The value is either a *budget*, which says how often the network can split, or a table with
+//! `between`, `times` and `length`. By default any machines can be separated, for any length of
+//! time. A `Bound` of `None` means that there is no limit.
 
 use fencepost_document::SpecError;
 use fencepost_document::fields::Field;
@@ -35,6 +37,7 @@ pub(super) fn read(reader: &mut Reader<'_>, entry: &Entry) {
     }
 }
 
+/// The error for a `partition` key in the table of one service.
 pub(super) fn not_here(entry: &Entry, service: &str) -> SpecError {
     let title = format!("{} applies to the whole network, and cannot be set for one service", quoted(KEY));
     SpecError::at(&entry.key_place, title, "").help(Some(format!(
@@ -42,6 +45,8 @@ pub(super) fn not_here(entry: &Entry, service: &str) -> SpecError {
     )))
 }
 
+/// Reads the table form. Returns the machines that can be separated (empty for all machines), the
+/// largest number of partitions, and their longest length. Returns `None` after an error.
 fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(Vec<String>, Bound, Bound)> {
     let fields = reader.fields(&field.path, field.node, keys::PARTITION)?;
     let times = reader.errors.take(fields.required("times"))?;

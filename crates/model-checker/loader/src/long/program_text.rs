@@ -1,4 +1,8 @@
-//! Loads and parses the code of a service, client or node from `code`, `file` or `use`.
+//! Loads and parses the code of a service, a client or a node (a machine on which clients run).
+//!
+//! A table gives its code in one of three ways: `code` has the text itself, `file` names a file,
+//! and `use` names a *component* of the library that is built into Fencepost. The functions at the
+//! end of this file list what parsed code declares.
 
 use fencepost_document::fields::{Field, Fields};
 use fencepost_document::wording::{did_you_mean, listed, quoted};
@@ -120,7 +124,8 @@ fn read_relative(directory: Option<&Directory>, field: &Field<'_>) -> Result<Sou
     )))
 }
 
-/// Whether servers grant a lock independently, so that a quorum is required.
+/// Whether each server grants the lock independently, so that a client needs a quorum of servers.
+/// That is the case if a variable of a grant type is in state that the servers do not share.
 pub(super) fn grants_per_server(code: &Code) -> bool {
     use fencepost_language::syntax::ast::StateKind::Shared;
     code.items.iter().any(|item| match &item.node {
@@ -141,7 +146,9 @@ pub(super) fn declared_faults(code: &Code) -> impl Iterator<Item = &str> {
     })
 }
 
-/// The names of the actions, including those with a syntax error.
+/// The names of the actions, which are the steps that a service takes without being called. This
+/// function reads tokens instead of the syntax tree, so that it also finds an action with a syntax
+/// error.
 pub(super) fn actions(code: &str) -> Vec<String> {
     let lines = fencepost_language::syntax::tokens::lines(code);
     let heads = lines

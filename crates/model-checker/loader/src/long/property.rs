@@ -1,4 +1,9 @@
-//! Reads the `[property.NAME]` tables and parses their conditions.
+//! Reads the `[property.NAME]` tables, in which a model declares its own properties, and parses
+//! their conditions.
+//!
+//! There are three kinds. An `always` condition must hold in every state. A `reachable` condition
+//! must hold in some state. A *response* property says that `whenever` one condition holds, another
+//! condition must `eventually` hold.
 
 #[cfg(test)]
 mod tests;
@@ -76,8 +81,10 @@ fn read(reader: &mut Reader<'_>, entry: &Entry, has_clients: bool) -> Option<Pro
     reader.errors.take(declaration)
 }
 
-/// No built-in property applies to a model without clients, so their names are free there.
-/// Models could declare `stale-decision` before it was built in, so a table of that name replaces the built-in property.
+/// Reads the name of a property, and rejects the name of a built-in property, with two exceptions.
+/// No built-in property applies to a model without clients, so such a model can use their names.
+/// Models could declare `stale-decision` before it was built in, so a table of that name replaces
+/// the built-in property.
 fn name(entry: &Entry, has_clients: bool) -> Result<String, SpecError> {
     let name = reader::name("a property", entry)?;
     let id = PropertyId::from_name(&name);

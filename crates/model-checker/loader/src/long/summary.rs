@@ -1,4 +1,8 @@
 //! The one-line summary of a long-form model's settings, shown in reports.
+//!
+//! The *long form* of a model file declares services and clients with code. Its *adversary* lists
+//! the faults that can happen. The module `bounds` has the phrases for faults whose number is
+//! limited, and this file adds the phrases for unlimited faults.
 
 use fencepost_document::duration;
 use fencepost_language::program::Delay;
@@ -28,7 +32,7 @@ pub(super) fn line(decl: &ModelDecl, times: &Times) -> String {
     Vec::from_iter(parts.chain(environment(decl, times))).join("; ")
 }
 
-/// The crashes, the clocks and the network.
+/// The phrases that describe the crashes, the clocks and the network.
 pub(super) fn environment(decl: &ModelDecl, times: &Times) -> Vec<String> {
     let adversary = &decl.adversary;
     let parts = [
@@ -52,6 +56,8 @@ pub(super) fn environment(decl: &ModelDecl, times: &Times) -> Vec<String> {
     parts.into_iter().filter(|part| !part.is_empty()).collect()
 }
 
+/// Describes the message delays, in one phrase if all services have the same delay. An "instant
+/// network" has no delay, so every call gets its response immediately.
 fn network(services: &[ServiceDecl], times: &Times) -> String {
     let first = services.first().and_then(|service| service.delay);
     if services.iter().all(|service| service.delay == first) {
@@ -94,6 +100,7 @@ fn all(parts: impl Iterator<Item = String>) -> String {
     parts.collect::<Vec<_>>().join(", ")
 }
 
+/// Lists the parts after a noun. `one` is the singular of the noun, and `several` is its plural.
 fn each(one: &str, several: &str, parts: impl Iterator<Item = String>) -> String {
     let parts: Vec<String> = parts.collect();
     match parts.len() {

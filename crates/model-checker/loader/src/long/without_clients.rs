@@ -1,4 +1,8 @@
-//! A model with actions needs no client. It then cannot have what only clients use.
+//! The rules for a model that does not have clients.
+//!
+//! An *action* is a step that a service takes without being called. A model with actions does not
+//! need a client. It then must not have anything that only clients use: operations, the types for
+//! locks and data, pauses, and network settings other than partitions.
 
 use fencepost_document::fields::Fields;
 use fencepost_document::{Location, SpecError};
@@ -8,6 +12,7 @@ use fencepost_language::syntax::ast::{Item, TypeExpr};
 use super::program_text;
 use super::reader::Reader;
 
+/// Whether the model may omit its clients, because a service has an action.
 pub(super) fn is_allowed(decl: &ModelDecl) -> bool {
     let mut sources = decl
         .services
@@ -28,7 +33,8 @@ pub(super) fn check(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         reader
             .errors
             .push(SpecError::at(place, "the model has no clients", label).help([help]));
-        // The resolver's errors would only follow from this one.
+        // Any errors of the resolver would only follow from this error, so these flags suppress
+        // them.
         (reader.broken.lacks_code, reader.broken.lacks_service) = (true, true);
     };
     for source in decl.services.iter().map(|it| usize::from(it.source)) {
@@ -76,6 +82,8 @@ pub(super) fn check(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     }
 }
 
+/// Whether the built-in properties watch variables of this type, which holds a lock's grant or the
+/// protected data.
 fn is_monitored(ty: &TypeExpr) -> bool {
     matches!(
         ty,

@@ -1,4 +1,8 @@
-//! The `accept` key: the violations that do not fail a check.
+//! Reads the `accept` key, which lists the properties whose violations do not fail a check.
+//!
+//! An item of the list is either the name of a property, or a table whose `properties` are accepted
+//! only `when` the model has certain settings. The *layer* of a key is its precedence: a variant
+//! overrides the model, and the command line overrides a variant.
 
 use fencepost_document::fields::Field;
 use fencepost_document::node::Node;
@@ -11,7 +15,8 @@ use crate::{Fencing, Model, Properties, Settings, Storage, form};
 const NAMES: &str = "properties such as `\"stale-overwrite\"`";
 
 impl Model {
-    /// Applies the `accept` key of the document. A storage keeps its own requirements.
+    /// Applies the `accept` key of the document. This key cannot accept the properties that the
+    /// model's `--storage` requires.
     pub(crate) fn with_accepted(mut self, root: &Node) -> Result<Model, SpecError> {
         self.accepted = listed(root, &self, self.listed_requirements(), self.storage)?;
         Ok(self)
@@ -43,7 +48,9 @@ pub(crate) fn listed(
         for name in names {
             let id = super::named(subject, &field(name))?;
             let mut of_storage = storage.iter().flat_map(|storage| storage.required());
-            // Only a variant or an option can accept what the file requires.
+            // A required property is accepted only if `accept` comes from a higher layer than
+            // `require`, that is, from a variant or an option. An item with `when` never accepts a
+            // required property.
             let is_required = required.contains(&id)
                 && (item.table().is_some() || layer("require") >= layer("accept"));
             if applies && !is_required && of_storage.all(|required| id != required.into()) {
@@ -59,7 +66,8 @@ pub(crate) fn listed(
     Ok(accepted)
 }
 
-/// Whether setting them would change nothing.
+/// Whether the model already has the settings in `when`. This is tested by applying them to a copy,
+/// which must then be unchanged.
 fn has_settings(root: &Node, when: &Field<'_>) -> Result<bool, SpecError> {
     if when.node.entries().is_empty() {
         return Err(when.must_be("a table of settings, such as `{ fencing = \"cas\" }`"));
@@ -70,7 +78,8 @@ fn has_settings(root: &Node, when: &Field<'_>) -> Result<bool, SpecError> {
     }
     let rule = |root: &Node| Fencing::named(root.get("resource")?.get("fencing")?.text()?);
     let changes = Settings::of(root).changes_to(&Settings::of(&changed));
-    // A rule of the short form can have two names.
+    // A fencing rule of the short form can have two names (`on` and `writes`), so a change of only
+    // the name does not count.
     Ok(changes
         .iter()
         .all(|change| change.key == FENCING && rule(root) == rule(&changed)))

@@ -1,4 +1,7 @@
-//! Describes the round and attempt limits of a short form as the bounds listed with a verdict.
+//! Describes the limits on rounds and attempts in a short-form model. Reports list these limits as
+//! the bounds of a verdict.
+//!
+//! A *round* is one run of a client's program, and an *attempt* is one try to acquire the lock.
 
 use fencepost_document::wording::counted;
 use fencepost_language::program::Bound;
@@ -11,7 +14,8 @@ pub(super) fn of(short: &Short) -> Vec<String> {
     rounds.into_iter().chain(attempts).collect()
 }
 
-/// One phrase if the bound is the same for all clients, otherwise one for each that has one.
+/// Returns one phrase if all clients have the same bound, and otherwise a phrase for each client
+/// that has a bound.
 fn per_client(short: &Short, what: &str, bound: impl Fn(&ClientSetup) -> Bound) -> Vec<String> {
     let first = short.clients.first().and_then(&bound);
     match first {
@@ -28,7 +32,8 @@ fn per_client(short: &Short, what: &str, bound: impl Fn(&ClientSetup) -> Bound) 
     }
 }
 
-/// "1 round", "2 rounds", "2 attempts a round".
+/// Puts the number before `what`, and inflects the first word of `what`: "1 round", "2 rounds", "2
+/// attempts a round".
 pub(super) fn often(number: u16, what: &str) -> String {
     let (noun, rest) = what.split_once(' ').unwrap_or((what, ""));
     format!("{} {rest}", counted(number, noun))

@@ -1,10 +1,16 @@
-//! `seeded-fault`: deliberate defects, each a patch to the library programs of the short form.
+//! The key `seeded-fault`, which puts a deliberate bug into a model, so that a user can see that
+//! Fencepost finds the bug.
+//!
+//! A short-form model has only settings, and is *expanded* to code from the built-in library. Each
+//! bug is a textual patch to that code. In the code, `bar` is the highest fencing token that the
+//! store has seen, `raise` increments a counter, and `refuse` rejects a request.
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SeededFault {
     pub name: &'static str,
-    /// Text of the expanded model and its replacement. A model without that text does not have the mechanism,
-    /// such as a store that compares no tokens, and is unaffected.
+    /// Pairs of a text in the expanded model and its replacement. A model that does not contain the
+    /// text is unaffected, because it does not have the mechanism. An example is a store that does
+    /// not compare tokens.
     patches: &'static [(&'static str, &'static str)],
 }
 

@@ -1,4 +1,7 @@
 //! Selects the library components that implement `[lock]` and `[resource]`.
+//!
+//! A short-form model has only settings, and is expanded to a model with code. A *component* is the
+//! code of a service from the built-in library.
 
 use super::shape::{Short, Step};
 use crate::fencing::Fencing;
@@ -8,10 +11,12 @@ pub(super) struct Service {
     pub name: &'static str,
     pub servers: u8,
     pub component: &'static Component,
-    /// Whether a restart loses all but the protected value.
+    /// Whether a restart loses all state except the protected value.
     is_volatile: bool,
 }
 
+/// The services of the model: a lock and a store. With the rule `owner`, a single service is both
+/// the lock and the store.
 pub(super) fn of(short: &Short) -> Vec<Service> {
     let store = |component| Service {
         name: "store",
@@ -27,6 +32,7 @@ pub(super) fn of(short: &Short) -> Vec<Service> {
     };
     let mut steps = short.clients.iter().flat_map(|client| &client.program);
     let has_read = steps.clone().any(|step| *step == Step::Read);
+    // `seal` presents the client's token to the store before the client reads.
     let has_token = has_read || steps.any(|step| *step == Step::Seal);
     match short.fencing {
         Fencing::Off | Fencing::On | Fencing::Reads | Fencing::Strict if has_token => {
@@ -34,7 +40,8 @@ pub(super) fn of(short: &Short) -> Vec<Service> {
         }
         Fencing::Cas if has_read => vec![lock, store(VERSIONED_STORE)],
         Fencing::Owner => vec![store(LOCK_AND_STORE)],
-        // For `ask`, and in place of a store whose token or version no program would use.
+        // This store is for the rule `ask`. It is also used if no program would use the token or
+        // the version of another store.
         _ => vec![lock, store(ASKING_STORE)],
     }
 }
@@ -52,6 +59,7 @@ impl Service {
             .map(|block| block.trim_end_matches('\n'))
             .collect();
         let code = kept.join("\n\n") + "\n";
+        // Make the state volatile, but move the protected value to a durable block of its own.
         if self.is_volatile {
             code.replace("\nstate\n", "\nvolatile state\n")
                 .replace("\n  value: data", "\n\nstate\n  value: data")
@@ -61,12 +69,14 @@ impl Service {
     }
 }
 
+/// The name of the operation that a block of code declares, if it declares an operation.
 fn operation(block: &str) -> Option<&str> {
     let rest = block.strip_prefix("operation ")?;
     rest.split(['(', ' ', '\n']).next()
 }
 
-/// Whether code has this call, and not just a longer one.
+/// Whether the code contains this call, and not only a call with a longer name that starts the same
+/// way.
 fn calls(code: &str, call: &str) -> bool {
     let is_name_char = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
     code.match_indices(call)

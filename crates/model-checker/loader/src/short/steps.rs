@@ -1,10 +1,15 @@
 //! Extracts step templates from `library/steps.lock` and adapts their labels and failure handling.
+//!
+//! A client of a short-form model is a list of steps, such as `read` and `write`. A *template* is
+//! the code for one step, and follows a heading `## NAME` in that file. Its first line starts with
+//! a label, as in `read: if not store.read(token)`.
 
 use crate::library::STEPS;
 
 /// The placeholder for a client's reaction to losing the lock.
 const GIVE_UP: &str = "give-up";
 
+/// The lines of the template with this heading.
 pub(super) fn lines(heading: &str) -> Vec<String> {
     let is_heading = |line: &&str| line.strip_prefix("## ") == Some(heading);
     let lines = STEPS.lines().skip_while(|line| !is_heading(line)).skip(1);
@@ -35,6 +40,7 @@ pub(super) fn relabelled(lines: &[String], label: &str, new: &str, width: usize)
         .collect()
 }
 
+/// Replaces the placeholder `give-up` with the statement `instead`.
 pub(super) fn giving_up(lines: &[String], instead: &str) -> Vec<String> {
     lines
         .iter()
@@ -42,7 +48,8 @@ pub(super) fn giving_up(lines: &[String], instead: &str) -> Vec<String> {
         .collect()
 }
 
-/// The step without the test of its reply; `None` if it does more than call.
+/// The step without the code that tests the response to its call. Returns `None` if the test cannot
+/// be removed, because the step does more than make a call.
 pub(super) fn unchecked_step(lines: &[String]) -> Option<Vec<String>> {
     let first = lines.first()?;
     if !lines.iter().any(|line| line.trim() == GIVE_UP) {
@@ -51,7 +58,8 @@ pub(super) fn unchecked_step(lines: &[String]) -> Option<Vec<String>> {
     if let Some((label, call)) = first.split_once(" if not ") {
         return Some(vec![format!("{label} {call}")]);
     }
-    // `seen = store.write(seen)`: the next use tests it again.
+    // In a step such as `seen = store.write(seen)`, the assignment stays, and the next use of the
+    // variable tests the result again.
     let is_result_used = lines
         .get(1)
         .is_some_and(|line| line.trim().ends_with("is none"));
@@ -60,6 +68,7 @@ pub(super) fn unchecked_step(lines: &[String]) -> Option<Vec<String>> {
 
 /// Merges two versions of a labelled step into one that chooses between them.
 pub(super) fn conditional(condition: &str, then: &[String], otherwise: &[String]) -> Vec<String> {
+    // `column` is where the statement starts, after the label and its padding.
     let first = &then[0];
     let statement = first.trim_start_matches(|c| c != ' ').trim_start();
     let column = first.len() - statement.len();

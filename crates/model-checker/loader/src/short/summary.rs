@@ -1,4 +1,7 @@
 //! The one-line summary of a short-form model's settings, shown in reports.
+//!
+//! A *short-form* model has settings instead of code. A *round* is one run of a client's program. A
+//! `Bound` of `None` means that there is no limit.
 
 use fencepost_document::duration;
 use fencepost_language::program::Bound;
@@ -9,6 +12,7 @@ use crate::fencing::Fencing;
 use crate::pace::Pace;
 use crate::times::Times;
 
+/// Builds the summary. `environment` has the phrases about crashes, clocks and the network.
 pub(crate) fn line(short: &Short, environment: &[String]) -> String {
     let mut parts = vec![
         servers(short),
@@ -48,7 +52,7 @@ fn servers(short: &Short) -> String {
     format!("{servers}{reach}; {lease}{volatile}")
 }
 
-/// Identical clients are listed together.
+/// Describes the clients. Clients with the same description are listed together.
 fn clients(short: &Short) -> String {
     let mut groups: Vec<(String, Vec<String>)> = Vec::new();
     for client in &short.clients {
@@ -99,6 +103,7 @@ fn client_line(client: &ClientSetup, short: &Short) -> String {
     )
 }
 
+/// Describes a bound on a count, as in "up to 2 rounds". Returns `unbounded` if there is no bound.
 fn times(bound: Bound, unbounded: &str, what: &str) -> String {
     match bound {
         None => unbounded.to_string(),

@@ -19,7 +19,7 @@ pub enum Storage {
 }
 
 impl Storage {
-    /// In the order of help texts.
+    /// All kinds, in the order in which help texts list them.
     pub const ALL: [Storage; 3] = [Storage::Sql, Storage::S3, Storage::Api];
 
     /// The value of `--storage` that selects this storage.
@@ -31,6 +31,7 @@ impl Storage {
     /// The values that `--fencing` accepts for this storage: `off`, and then the rules in the order in which to suggest them.
     #[must_use]
     pub fn rules(self) -> &'static [&'static str] {
+        // The first parameter of each storage component is its fencing rule.
         self.component().parameters[0].one_of
     }
 

@@ -1,6 +1,8 @@
 //! Generates the procedure `work-on-storage`, which is the client's side of the storage that `--storage` selects.
 //!
-//! The loader appends the procedure to the code that calls it. The comments here call this procedure *the work*.
+//! The loader appends the procedure to the code that calls it. The comments here call this
+//! procedure *the work*. Its text comes from a file of the built-in library, in which `append`
+//! replaces some placeholders. A model can define a procedure `compute`, which the work then calls.
 
 use fencepost_document::node::Node;
 use fencepost_document::{SourceText, duration};
@@ -19,7 +21,7 @@ const TOKEN_WORK: &str = include_str!("../../library/token-work.lock");
 const CALL_WORK: &str = include_str!("../../library/call-work.lock");
 const LATE_COMMIT: &str = include_str!("../../library/late-commit.lock");
 
-// The parts of that code which `append` replaces, besides `TIMEOUT`.
+// The parts of the library code that `append` replaces, besides `TIMEOUT`.
 const SHORTEST_WAIT: &str = "shortest-wait";
 const START_UP_TIME: &str = "start-up-time";
 const TOKEN_PARAMETER: &str = "(token: counter)";
@@ -27,7 +29,7 @@ const TOKEN_AS_FIRST_ARGUMENT: &str = "(token,";
 const TOKEN_AS_ONLY_ARGUMENT: &str = "(token)";
 const CALL_OF_COMPUTE: &str = "    compute\n";
 
-/// The names with which a model could interfere with the work.
+/// The names that the work uses internally. A model that used them could interfere with the work.
 pub(crate) const INTERNAL_NAMES: [&str; 7] = [
     "loaded",
     "job-id",
@@ -56,7 +58,8 @@ pub(crate) fn timeout(root: &Node) -> String {
     }
 }
 
-/// The procedure `work-on-storage` for a row or an object, if the code names it.
+/// The procedure `work-on-storage` for an SQL row or an S3 object, if the code mentions the
+/// procedure.
 #[must_use]
 pub fn work_on_storage(code: &str) -> Option<Source> {
     let is_named = names(code).any(|(_, name)| name == NAME);
@@ -106,6 +109,7 @@ pub(crate) fn append(
         .next()
         .unwrap_or_default();
     let (argument, mut own) = (rest.trim_end(), code.to_owned());
+    // One text serves all calls, so an argument can be substituted only if there is a single call.
     if argument.is_empty() || names(code).filter(|(_, name)| *name == NAME).count() == 1 {
         let token = argument.trim_start().strip_prefix('(');
         let token = token.and_then(|token| token.strip_suffix(')'));
@@ -125,6 +129,7 @@ pub(crate) fn append(
     if !defines("compute") {
         text = text.replace(CALL_OF_COMPUTE, "");
     }
+    // Indent the procedure like the model's own code.
     let first = code
         .lines()
         .find(|line| !line.trim().is_empty())
@@ -159,8 +164,11 @@ pub(crate) enum Delivery {
     Worse,
 }
 
+/// Determines what the model's faults can do to the calls to `store`. `timeout` is the timeout of a
+/// write, in the notation of the model file.
 pub(crate) fn delivery(program: &Program, store: ServiceId, timeout: &str) -> Delivery {
     let (adversary, delay) = (&program.adversary, program.network.delay(store));
+    // The store is *prompt* if its delay cannot make a response miss the timeout.
     let is_prompt = delay.is_none_or(|delay| {
         let (most, timeout) = match &program.timing {
             _ if delay.endless || !adversary.clocks.jumps.is_empty() => return false,

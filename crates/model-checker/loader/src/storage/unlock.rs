@@ -10,10 +10,12 @@ pub(crate) const KEY: &str = "unlock";
 const AFTER: &str = "after-commit";
 const BEFORE: &str = "before-commit";
 
-/// The thread of `library/late-commit.lock`.
+/// The name of the thread in `library/late-commit.lock`, the code that is added for
+/// `before-commit`.
 pub(crate) const THREAD: &str = "late-commit";
 
-/// A parameter of that name takes precedence.
+/// Whether `key` means this setting. If the model has a parameter called `unlock`, the key means
+/// that parameter instead.
 pub(crate) fn is_key(root: &Node, key: &str) -> bool {
     key == KEY && table::parameter(root, KEY).is_none()
 }
@@ -43,7 +45,8 @@ pub(crate) fn repair(root: &Node) -> Option<String> {
     early(root).map(|_| format!("{KEY}={AFTER}"))
 }
 
-/// Only the library's work can be rearranged.
+/// Rejects `before-commit` for a model that has its own code for the work. Fencepost can move the
+/// commit only in the built-in procedure `work-on-storage`.
 pub(crate) fn reject_for_own_work(root: &Node) -> Result<(), SpecError> {
     early(root).map_or(Ok(()), |value| {
         let label = "this model does not call `work-on-storage`";

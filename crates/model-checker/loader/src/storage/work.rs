@@ -1,5 +1,8 @@
-//! The parameters that describe the work. With `work = "any"`, it can take any time, and the code
-//! tests for that with `if work is unbounded`.
+//! Reads the parameters that describe the *work*, which is what a client does with the storage
+//! while it holds the lock.
+//!
+//! The key `work` is the longest time that the work takes. With `work = "any"`, the work can take
+//! any time, and the model's code tests for that with `if work is unbounded`.
 
 use fencepost_document::duration;
 use fencepost_document::node::Node;
@@ -7,16 +10,16 @@ use fencepost_document::node::Node;
 use super::table;
 use crate::meaning::Meaning;
 
-/// A setting that decides whether the work stops when its lock is in doubt.
+/// A setting that decides whether the work stops when the client may have lost its lock.
 #[derive(Clone, Debug)]
 pub struct Stopping {
-    /// As `--set` takes it.
+    /// The setting with its current value, as `--set` takes it.
     pub setting: String,
-    /// Whether the work stops with it.
+    /// Whether the work stops with this value.
     pub stops: bool,
 }
 
-/// As `--set` takes it. Any zero becomes 0.
+/// Spells a value as `--set` takes it. A duration of zero becomes `0`, whatever its unit.
 pub(crate) fn word(value: &Node) -> String {
     match value.text() {
         Some(text) if matches!(duration::parse(text), Ok(0)) => "0".to_owned(),
@@ -30,7 +33,9 @@ pub(crate) fn longest(root: &Node) -> Option<String> {
     table::parameter(root, name(root)).map(word)
 }
 
-/// The first parameter of `stops` that makes the work stop, or else its first.
+/// The key `stops` of `[storage]` lists settings, each of which makes the work stop. Returns the
+/// first of these settings that is in effect. If none is in effect, returns the first listed
+/// parameter with its current value.
 pub(crate) fn stopping(root: &Node) -> Option<Stopping> {
     let wanted = table::settings(root, "stops").ok()?;
     let all = wanted.iter().filter_map(|wanted| {
@@ -43,6 +48,8 @@ pub(crate) fn stopping(root: &Node) -> Option<Stopping> {
     all.min_by_key(|stopping| !stopping.stops)
 }
 
+/// The name of the parameter that the key `work` sets. The table `[storage]` can give it another
+/// name.
 fn name(root: &Node) -> &str {
     table::parameter_for(root, "work").unwrap_or("work")
 }
@@ -54,12 +61,13 @@ fn unbounded(root: &Node) -> Option<&Node> {
     (value.text() == Some("any")).then_some(value)
 }
 
-/// Whether the key is that parameter.
+/// Whether `key` is the work's parameter, and its value is `any`.
 pub(crate) fn is_unbounded(root: &Node, key: &str) -> bool {
     key == name(root) && unbounded(root).is_some()
 }
 
-/// The document without that parameter, so that code which needs a bound is an error.
+/// If the work's parameter is `any`, returns the document without that parameter, so that code
+/// which needs a bound on the work is an error.
 pub(crate) fn without_parameter(root: &Node) -> Option<Node> {
     unbounded(root)?;
     let mut changed = root.clone();

@@ -1,4 +1,7 @@
-//! Reads the short form's `[adversary]`: the number and length of pauses.
+//! Reads the table `[adversary]` of a short-form model, which says what faults can happen.
+//!
+//! Only the pauses are read here: their number, their length, and the shortest gap between them. A
+//! count or a length of `None` means that there is no limit.
 
 use fencepost_document::Errors;
 use fencepost_document::fields::Field;
@@ -10,7 +13,8 @@ use crate::short::shape::Pauses;
 use crate::times::Times;
 
 pub(super) fn read(node: &Node, times: &mut Times, errors: &mut Errors) -> Option<Pauses> {
-    // Any other table has the rules for one name, which the long form's reader checks.
+    // Any other table has the crash rules for one client or service. Only its keys are checked
+    // here, and the reader of the long form checks the values.
     let is_named = |it: &mut Entry| it.key != "pauses" && it.node.table().is_some();
     let mut general = node.clone();
     if let Some(table) = general.table_mut().filter(|it| it.get("pauses").is_some()) {
@@ -41,6 +45,8 @@ pub(super) fn read(node: &Node, times: &mut Times, errors: &mut Errors) -> Optio
     }
 }
 
+/// Reads the table form of `pauses`. The empty slices are the parameters that a time could refer
+/// to, which a short-form model does not have.
 fn bounded(field: &Field<'_>, times: &mut Times, errors: &mut Errors) -> Option<Pauses> {
     let fields = errors.fields(field.path.clone(), "", field.node, keys::PAUSES)?;
     let count = errors.take(

@@ -1,4 +1,7 @@
-//! Reads the short form's `[[client]]` tables.
+//! Reads the `[[client]]` tables of a short-form model, which has settings instead of code.
+//!
+//! `rounds` is how often a client runs its program, `attempts` is how often it tries to acquire the
+//! lock in a round, and `arrives` is when it first requests the lock.
 
 use fencepost_document::fields::{Field, Fields};
 use fencepost_document::{Errors, SpecError};
@@ -46,6 +49,8 @@ pub(super) fn read_all(
     Some(clients)
 }
 
+/// Reads one client. All keys are read before any `?`, so that all their errors are reported
+/// together. `name` is `None` if the name was missing or invalid.
 fn read(
     fields: Fields<'_>,
     name: Option<&str>,

@@ -1,4 +1,8 @@
-//! Reads the short form's `[lock]`: servers, lease length, expiry and reach.
+//! Reads the table `[lock]` of a short-form model, which has settings instead of code.
+//!
+//! `ttl` is the length of a lease, and `expiry` says whether a lease ends by itself. `reach` says
+//! whether an attempt to acquire the lock reaches all servers or any subset of them. `durable` says
+//! whether a server keeps its state when it restarts.
 
 use fencepost_document::Errors;
 use fencepost_document::node::Node;
@@ -17,6 +21,7 @@ pub(super) fn read(node: &Node, times: &mut Times, errors: &mut Errors) -> Optio
     );
     let expiry = fields.optional("expiry");
     let expiry = expiry.map_or(Ok(Expiry::Clock), |field| field.choice(&keys::EXPIRIES));
+    // A lease that never expires does not need a length.
     let ttl = match expiry {
         Ok(Expiry::Never) => Ok(fields.optional("ttl")),
         _ => fields.required("ttl").map(Some),

@@ -1,4 +1,7 @@
 //! Reads and validates a short-form document, with one submodule per table.
+//!
+//! The *short form* of a model has settings instead of code. Each reader adds its errors to
+//! `Errors` and continues, so that independent errors are reported together.
 
 mod adversary;
 mod client;
@@ -15,7 +18,7 @@ use super::shape::Short;
 use crate::short::keys;
 use crate::times::Times;
 
-/// Conflicts between values are checked only once each value is valid.
+/// Reads the document. Conflicts between values are checked only if every value is valid by itself.
 pub(crate) fn read(root: &Node) -> Result<Short, Vec<SpecError>> {
     let mut errors = Errors::default();
     let short = file(root, &mut errors);

@@ -1,4 +1,6 @@
-//! Reads a short-form client's `program` and validates the order of its steps.
+//! Reads the `program` of a client in a short-form model, and validates the order of its steps.
+//!
+//! The program is a list of step names, such as `["acquire", "read", "write", "release"]`.
 
 use fencepost_document::fields::{Field, must_be};
 use fencepost_document::node::Node;
@@ -51,6 +53,7 @@ fn first_is_no_acquire(node: &Node) -> SpecError {
     .note("every other step needs a lease, and the client does not have a lease before `acquire`")
 }
 
+/// Checks a step other than the first. `before` has the steps that precede it.
 fn check_order(before: &[Step], step: Step, node: &Node) -> Result<(), SpecError> {
     match step {
         Step::Acquire => Err(SpecError::at(

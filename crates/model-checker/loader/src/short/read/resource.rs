@@ -1,4 +1,5 @@
-//! Reads the short form's `[resource]`: the fencing rule.
+//! Reads the table `[resource]` of a short-form model. The resource is the storage that the lock
+//! protects, and its fencing rule says how it rejects a client that has lost the lock.
 
 use fencepost_document::Errors;
 use fencepost_document::node::Node;
