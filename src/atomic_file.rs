@@ -1,6 +1,8 @@
 //! Atomic file output: writes a temporary file beside the destination, then renames it.
 //!
-//! A replaced file keeps its Unix permissions, and a symlink to it stays one. A [stream](is_stream) is written directly.
+//! A file is first *staged*, which writes the temporary file, and then *committed*, which renames
+//! it. A replaced file keeps its Unix permissions, and a symbolic link to it remains a link. A
+//! [stream](is_stream) is written directly.
 
 use std::ffi::OsStr;
 use std::fs::{self, File, Metadata};
@@ -20,17 +22,20 @@ const MAX_LINKS: usize = 40;
 pub(crate) struct Staged {
     file: NamedTempFile,
     destination: PathBuf,
-    /// The old file, if renaming would change its owner or leave its hard links behind. It is overwritten instead, if it is writable.
+    /// The old file, if a rename would change its owner or leave its hard links with the old
+    /// content, and if the file is writable. `commit` then overwrites this file instead of
+    /// renaming.
     in_place: Option<File>,
 }
 
 impl Staged {
-    /// Fails if the destination exists.
+    /// Puts the content in place as a new file. Fails if the destination exists.
     pub(crate) fn create(self) -> io::Result<()> {
         self.file.persist_noclobber(self.destination)?;
         Ok(())
     }
 
+    /// Puts the content in place, and replaces any existing file.
     pub(crate) fn commit(mut self) -> io::Result<()> {
         let Some(mut old) = self.in_place else {
             self.file.persist(self.destination)?;
@@ -38,6 +43,8 @@ impl Staged {
         };
         self.file.rewind()?;
         let copied = io::copy(&mut self.file, &mut old).and_then(|length| old.set_len(length));
+        // A failure may have damaged the old file, so keep the temporary file and tell the user
+        // where it is.
         copied.and_then(|()| old.sync_all()).or_else(|error| {
             let (_, path) = self.file.keep()?;
             Err(io::Error::other(format!(
@@ -48,7 +55,8 @@ impl Staged {
     }
 }
 
-/// Whether a staged file has such a name. A process that is killed leaves them behind.
+/// Whether this is the name of a temporary file of this module. A process that is killed leaves its
+/// temporary files behind.
 pub(crate) fn is_temporary(name: &OsStr) -> bool {
     name.to_string_lossy().starts_with(PREFIX)
 }
@@ -72,7 +80,8 @@ pub(crate) fn probe(path: &Path) -> io::Result<()> {
     create_beside(path).map(drop)
 }
 
-/// `None` for a stream, which gets the content immediately.
+/// Writes the content to a temporary file. Returns `None` for a stream, which gets the content
+/// immediately.
 pub(crate) fn stage(path: &Path, content: &[u8]) -> io::Result<Option<Staged>> {
     let Some(mut staged) = create_beside(path)? else {
         return write_to_stream(path, content).map(|()| None);
@@ -99,7 +108,8 @@ fn write_to_stream(path: &Path, content: &[u8]) -> io::Result<()> {
     stream.as_file_mut().write_all(content)
 }
 
-/// An empty replacement; `None` for a stream.
+/// Creates an empty temporary file in the directory of the destination. Returns `None` for a
+/// stream.
 fn create_beside(path: &Path) -> io::Result<Option<Staged>> {
     if is_stream(path) {
         return Ok(None);
@@ -129,9 +139,12 @@ fn create_beside(path: &Path) -> io::Result<Option<Staged>> {
     }))
 }
 
-/// Copies the permissions, and returns whether the new file can stand for the old one.
+/// Copies the owner and the permissions of the old file, and returns whether the new file can
+/// replace the old file by a rename. That needs the same owner, and an old file without other hard
+/// links.
 ///
-/// Some file systems have no owners or modes. After a failure, the file is never more open than the old one.
+/// Some file systems do not have owners or modes. If a step fails, the new file is never more
+/// accessible than the old file.
 #[cfg(unix)]
 fn take_over(old: &Metadata, new: &File) -> bool {
     use std::os::unix::fs::{MetadataExt, PermissionsExt, fchown};
@@ -139,7 +152,8 @@ fn take_over(old: &Metadata, new: &File) -> bool {
     const GROUP: u32 = 0o070;
     let mut mode = old.mode() & 0o777;
     if fchown(new, None, Some(old.gid())).is_err() {
-        // Another group gets no more than everyone has.
+        // The new file keeps a different group, which gets no more rights than all other users
+        // have. The shift moves their bits to the position of the group's bits.
         mode &= !GROUP | (mode << 3);
     }
     let _ = new.set_permissions(PermissionsExt::from_mode(mode));

@@ -1,6 +1,7 @@
 //! Entry point of the `fencepost` binary.
 
-/// Many system allocators contend between threads, and are slower on one thread too.
+/// mimalloc replaces the system allocator, because many system allocators make threads wait for
+/// each other, and are slower on one thread too.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

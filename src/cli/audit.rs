@@ -1,4 +1,9 @@
-//! `fencepost audit`: checks a recorded history.
+//! `fencepost audit`: checks a recorded history, which is the list of lock and data calls in the
+//! logs of a real system.
+//!
+//! A `Dialect` has the options that say how to read the logs, and a `Profile` has the patterns for
+//! free-text logs. `OutputFiles` decides when the output files change: `files.start()` marks the
+//! point at which the arguments are known to be valid.
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
@@ -120,6 +125,7 @@ fn property() -> impl TypedValueParser<Value = Property> {
     names.try_map(|name| Property::named(&name).ok_or("not a property"))
 }
 
+/// Parses `ZONE` or `FILE=ZONE` into the optional file name and the time zone.
 fn zone(text: &str) -> Result<(Option<String>, Zone), String> {
     match text.rsplit_once('=') {
         Some((file, zone)) => Ok((Some(file.to_owned()), zone.parse()?)),
@@ -128,7 +134,8 @@ fn zone(text: &str) -> Result<(Option<String>, Zone), String> {
 }
 
 fn precision(text: &str) -> Result<Nanos, &'static str> {
-    // A number without a unit depends on the one that is assumed.
+    // The text is parsed with two different default units. The results agree only if it has its own
+    // unit or is 0.
     match [Unit::Seconds, Unit::Milliseconds].map(|it| it.duration(text)) {
         [Ok(step), Ok(same)] if step == same && step != FOREVER => Ok(step),
         _ => Err("expected 0, or a duration with its unit, such as `1s`"),
@@ -150,11 +157,15 @@ impl Audit {
         let mut files = OutputFiles::beside(Inputs::in_dialect(&dialect));
         files.inputs.add(self.files.iter().chain(&self.profile));
         self.outputs.add_to(&mut files, Schema::Audit);
-        // Only the logs show some usage errors, such as a missing `--skew`, and reading the logs is the work.
+        // Some usage errors, such as a missing `--skew`, are found only while the logs are read,
+        // which is after the work has started. An error therefore must not replace a file that is
+        // not a report.
         files.spare_other_files();
         files.during(|files| self.audit(files, dialect, profile.and_then(Result::err)))
     }
 
+    /// Validates the arguments, runs the audit and writes the reports. `profile_error` is the error
+    /// from loading `--profile`, which is reported after the other arguments are validated.
     fn audit(
         &self,
         files: &mut OutputFiles,
@@ -241,7 +252,8 @@ impl Audit {
         self.failure(error, CliError::InvalidInput(message))
     }
 
-    /// `shown` is the same error in its form for people.
+    /// Builds a failure with the details that CI reports need. `shown` is the same error as text
+    /// for the terminal.
     fn failure(&self, error: &Error, shown: CliError) -> Failure {
         let file = self.files[0].display().to_string();
         Failure::with_details(
@@ -251,7 +263,8 @@ impl Audit {
         )
     }
 
-    /// A part of a history can show false findings, so there are no verdicts.
+    /// The failure for a timeout. It does not have any verdicts, because an incomplete history can
+    /// show false findings.
     fn timed_out(&self) -> Failure {
         let reason =
             "The time limit was reached before any property had a result. Increase --timeout, \
@@ -276,7 +289,8 @@ fn check_input(file: &Path) -> Result<(), String> {
     Err(format!("cannot read {}: {cause}", file.display()))
 }
 
-/// Nothing, if the work takes longer. It may be blocked on a pipe, so it is left to end with the process.
+/// Runs `work`, and returns `None` if it takes longer than `limit`. The work may be blocked on a
+/// pipe, so its thread is not stopped, and ends with the process.
 fn within<T: Send + 'static>(
     limit: Option<Duration>,
     work: impl FnOnce() -> T + Send + 'static,
@@ -284,6 +298,8 @@ fn within<T: Send + 'static>(
     let Some(limit) = limit else {
         return Some(work());
     };
+    // Nothing is sent on this channel. The receiver wakes up when the thread ends and drops the
+    // sender.
     let (running, ended) = mpsc::channel::<()>();
     let thread = std::thread::spawn(move || {
         let _running = running;

@@ -1,4 +1,14 @@
 //! `fencepost check`: plans the checks, runs them and writes the reports.
+//!
+//! A *configuration* is a model with a variant and overrides applied, and a *plan* says what to
+//! check in one configuration. A `Session` runs the searches under shared limits. With `--watch`, a
+//! `Revision` is the state of the model files between two saves.
+//!
+//! With `--hosts`, several processes form a *cluster* that shares the search. Process 0 writes the
+//! reports, and the other processes are called *workers*.
+//!
+//! `OutputFiles` decides when the output files change. A usage error leaves them unchanged, whereas
+//! an error in the text of a model (`is_in_input`) is written to them.
 
 use std::cell::Cell;
 use std::collections::HashSet;
@@ -170,6 +180,7 @@ impl Check {
         files
     }
 
+    /// Runs the whole check once. `revision` is `None` without `--watch`.
     fn check(
         &self,
         output_files: &mut OutputFiles,
@@ -177,7 +188,8 @@ impl Check {
         revision: Option<&Revision>,
     ) -> Outcome {
         let begin = Instant::now();
-        // The options that do not need a model come first, because a broken model replaces the outputs.
+        // The options that do not need a model are validated first, because an error in a model
+        // replaces the output files, and a usage error must not.
         let set = self
             .jobs
             .before(self.model_args.overrides_with_any_clients()?);
@@ -199,7 +211,10 @@ impl Check {
             output_files.inputs.add_model(&file.origin, &options.set);
         }
 
+        // With one configuration and one property, there is at most one counterexample.
         let is_one = |configurations| configurations == 1 && self.property.len() == 1;
+        // The pipeline calls `start` once the plans are valid, and `show` whenever a part of the
+        // results is final.
         let start = |plans: &Plans| {
             self.check_engine(&plans.all)?;
             if !self.search.is_worker() {
@@ -236,6 +251,7 @@ impl Check {
             return Ok(Conclusion::Unknown.exit_code());
         }
         let (reports, session) = result.map_err(|error| failure(error, &files))?;
+        // A worker does not have a conclusion of its own, and gets its exit code from process 0.
         if session.is_worker() {
             return Ok(finish(session, Conclusion::Unknown)?);
         }
@@ -247,13 +263,15 @@ impl Check {
             destinations.write(output_files, reports.results(), is_one, &invocation())
         };
         if outputs.is_plain_text() && destinations.is_empty() {
-            // The text is the verdict itself, and needs no more than the check has.
+            // The text report is the verdict itself, and does not need more memory than the check
+            // already has. It is therefore written without the memory limit.
             write()?;
         } else {
             fencepost_memory::within(self.search.max_memory(), write)
                 .map_err(report_too_large)??;
         }
-        // The first search that was cut off had the largest share of the limits.
+        // Explain how to shrink the first search that a limit has stopped, because that search had
+        // the largest share of the limits.
         let stopped = checks
             .iter()
             .find_map(|it| Some((&it.plan, it.stopped_search()?)));
@@ -267,10 +285,12 @@ impl Check {
         Ok(finish(session, conclusion)?)
     }
 
+    /// Runs the check for `--save-expect`, and writes the verdicts into the model files.
     fn save(&self) -> Outcome {
         let begin = Instant::now();
         let cluster = self.search.validate()?;
         let (mut recordings, skipped) = self.load(save_expect::open)?;
+        // Two arguments can name the same file, which must be saved only once.
         let mut seen = HashSet::new();
         recordings.retain(|it| seen.insert(resolved(&it.path)));
         let files = Vec::from_iter(recordings.iter().map(|it| &it.file));
@@ -289,8 +309,10 @@ impl Check {
         Ok(finish(session, conclusion)?)
     }
 
+    /// Rejects `--engine` and `--hosts` if they cannot apply because every plan has real durations.
     fn check_engine(&self, plans: &[Arc<CheckPlan>]) -> Result<(), CliError> {
-        // Beside variants in ticks, to which the options apply, timed variants use the zone engine.
+        // If some variants count ticks, the options apply to those variants, and the variants with
+        // real durations use their own engine, the zone engine.
         if plans.iter().all(|it| it.model.program.timing.is_some()) {
             plans.iter().try_for_each(|it| self.search.check_plan(it))?;
         }
@@ -313,6 +335,8 @@ impl Check {
         Ok(session)
     }
 
+    /// Opens every model that the arguments name. Also returns what was skipped in directories. If
+    /// any model fails, the failure has the errors of all models.
     fn load<T>(
         &self,
         open: fn(Input) -> Result<T, LoadError>,
@@ -324,6 +348,7 @@ impl Check {
             &self.models
         };
         let (mut files, mut failures, mut skipped) = (Vec::new(), Vec::new(), Skipped::default());
+        // A model that does not exist is a usage error, and not an error in the text of an input.
         let mut all_exist = true;
         for input in models
             .iter()
@@ -360,7 +385,8 @@ impl Check {
     }
 }
 
-/// Options that do not fit a model are reported in the same way as a model that does not load.
+/// Converts an error of the pipeline. Options that do not fit a model are reported in the same way
+/// as a model that does not load.
 fn failure(error: Error<CliError>, files: &[&ModelFile]) -> Failure {
     let Error::Plan((origin, error)) = error else {
         return CliError::from(error).into();
@@ -393,7 +419,8 @@ fn origins<'a>(files: &[&'a ModelFile]) -> Vec<&'a str> {
     files.iter().map(|it| it.origin.as_str()).collect()
 }
 
-/// What a cluster leaves to process 0.
+/// A note that lists the parts of the check which process 0 of a cluster must search alone. `None`
+/// if there are no such parts.
 fn unshared(plans: &[Arc<CheckPlan>]) -> Option<String> {
     let mut parts = IndexSet::new();
     for plan in plans {
@@ -417,7 +444,8 @@ fn unshared(plans: &[Arc<CheckPlan>]) -> Option<String> {
     })
 }
 
-/// The exit code. In a cluster, every process gets that of process 0.
+/// Ends the session and returns the exit code. In a cluster, every process gets the exit code of
+/// process 0.
 fn finish(session: Session, conclusion: Conclusion) -> CliResult {
     let Backend::Cluster(_, cluster) = session.backend else {
         return Ok(conclusion.exit_code());
@@ -433,7 +461,7 @@ fn finish(session: Session, conclusion: Conclusion) -> CliResult {
     Ok(code)
 }
 
-/// On standard error, so that they accompany every format.
+/// Prints the notes on standard error, so that they appear with every report format.
 fn emit_notes(notes: &[String]) {
     for note in notes {
         emit_stderr(&format!("note: {}", printable(note)));

@@ -8,6 +8,7 @@ use super::output::emit_stderr;
 /// 128 + SIGINT, by shell convention.
 const INTERRUPTED: i32 = 130;
 
+/// The work that the next Ctrl-C stops.
 struct Running {
     stop: Arc<AtomicBool>,
     note: Option<&'static str>,
@@ -15,7 +16,7 @@ struct Running {
 }
 
 static RUNNING: Mutex<Option<Running>> = Mutex::new(None);
-/// A process can install only one handler.
+/// Whether the signal handler has been installed. A process can install only one handler.
 static IS_HANDLED: AtomicBool = AtomicBool::new(false);
 
 /// Makes the next Ctrl-C set the returned flag and print `note`. Replaces any earlier registration.

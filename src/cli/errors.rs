@@ -1,4 +1,7 @@
-//! Converts model, planning and search errors into rendered command errors.
+//! Converts errors into a `CliError`, which has the rendered message and decides the exit code.
+//!
+//! A `SpecError` is a diagnostic about an input, such as a model file. A `PlanError` arises while
+//! the options are applied to a model, and a `SearchError` arises during the search.
 
 use fencepost_check::{PlanError, SearchError, rendered};
 use fencepost_document::SpecError;
@@ -24,7 +27,8 @@ pub(super) fn plan_error(error: impl Into<PlanError>) -> CliError {
     diagnostic(|color| error.render(color))
 }
 
-/// A planning error, as the reports of a check show it.
+/// Converts a planning error to the form in which reports show a model that does not load.
+/// `Vacuous` means that a property which the user has selected does not apply to the model.
 pub(super) fn plan_failure(origin: String, error: impl Into<PlanError>) -> LoadError {
     let errors = match error.into() {
         PlanError::Spec(errors) => errors,
@@ -43,6 +47,8 @@ pub(super) fn cluster_error(failure: Failure) -> CliError {
     classify(failure.cause, format!("error: {failure}"))
 }
 
+/// Blames a failed search either on the user's input or on Fencepost and its environment. The two
+/// have different exit codes.
 fn classify(cause: Cause, message: String) -> CliError {
     match cause {
         Cause::Model | Cause::Hosts | Cause::Absent | Cause::Mismatch => {

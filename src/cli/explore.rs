@@ -1,4 +1,10 @@
-//! `fencepost explore`: checks a model, and gives each result to the [`Site`] as soon as it is known.
+//! `fencepost explore`: checks a model, and gives each result to the [`Site`], the web server, as
+//! soon as it is known.
+//!
+//! The model is checked again after each save. A `Revision` is the state of the model's files
+//! between two saves, and becomes *outdated* at the next save. A *preview* is a first result that
+//! has only one counterexample. `Pending` tells the pages which part of the result is still
+//! missing.
 
 use std::cell::OnceCell;
 use std::io::ErrorKind;
@@ -87,14 +93,18 @@ impl Explore {
         let name = (self.model.clone()).unwrap_or_else(|| self.jobs.default_model().to_owned());
         let path = path::absolute(&name).ok().filter(|it| is_on_disk(it));
         let path = path.map(|it| it.to_string_lossy().into_owned());
+        // `false` means that subdirectories are not watched.
         let watch = Watch::start(slice::from_ref(&name), false, self.model_args.overrides()?);
         let (quit, site) = (Arc::clone(&watch.quit), OnceCell::<Site>::new());
+        // This loop waits for each save, and ends at Ctrl-C. The site is started during the first
+        // check, once the model and the options are known to be valid.
         for (index, revision) in watch.enumerate() {
             revision.announce();
             let name = match site.get() {
                 Some(site) => {
                     site.begin_check();
-                    // The site has left the working directory.
+                    // Starting the site has changed the working directory, so the absolute path is
+                    // needed.
                     path.as_ref().unwrap_or(&name)
                 }
                 None => &name,
@@ -110,12 +120,14 @@ impl Explore {
                 })
             });
             match (checked, site.get().filter(|site| site.model.has_result())) {
+                // The model was saved again, so the next iteration checks it.
                 _ if revision.is_outdated() => {}
                 (Ok(_), Some(_)) => {}
                 (Ok(reports), None) => {
                     // Ctrl-C has come before the first result.
                     emit_report(|| reports.text(&invocation(), false))?;
                 }
+                // After an edit, an error does not stop the server.
                 (Err(error), Some(site)) if index > 0 => {
                     site.model.show_error(&plain_text(&error));
                     emit_stderr(error.message());
@@ -133,7 +145,7 @@ impl Explore {
         })
     }
 
-    /// `plans` has one configuration.
+    /// Starts the server. `plans` has exactly one configuration.
     fn start_site(
         &self,
         plans: &Plans,
@@ -176,7 +188,9 @@ impl Explore {
         };
         let started = OnceCell::<&Site>::new();
         let show = |results: Results<'_>, pending| {
-            // An interrupted check replaces no version. But if the pages show it already, they must stop waiting for it.
+            // The result of an interrupted check does not replace the previous result. But if the
+            // pages already show a part of this check, they get the result, so that they stop
+            // waiting for it.
             let is_interrupted = revision.interrupt.load(Ordering::Relaxed);
             if let Some(site) = started
                 .get()
@@ -208,6 +222,8 @@ impl Explore {
             session()
         };
         check_one(file, &options, start, |stage, results| {
+            // Each stage tells the pages what is still missing. For jobs with a named lock,
+            // `awaits_rows` means that the faults which lose the lock have not been searched yet.
             match (stage, results.jobs.first()) {
                 (Stage::BeforeJobFix, _) | (Stage::Verdicts, None) => {
                     show(results, Some(Pending::Advice))
@@ -223,7 +239,8 @@ impl Explore {
         })
     }
 
-    /// Checks the variants and fixes that pages open. A model that has a `path` is read again.
+    /// Returns the function with which the server checks a variant or a fix when a page opens it. A
+    /// model that has a `path` is read from disk again.
     fn checker(&self, path: Option<String>, file: ModelFile) -> Checker {
         let (search, property) = (self.search.clone(), self.property.clone());
         let serve = move |request: &CheckRequest| {
@@ -257,7 +274,8 @@ impl Explore {
     }
 }
 
-/// Ends at a model error, which `show` does not get.
+/// Runs the pipeline on one file. An error in the model ends the check, and the results with that
+/// error are not passed to `show`.
 fn check_one(
     file: &ModelFile,
     options: &Options,
@@ -279,7 +297,7 @@ fn plain_text(error: &CliError) -> String {
     strip_str(error.message().as_str()).to_string()
 }
 
-/// `results` has one check.
+/// Starts stateright's Explorer for the results, which have exactly one check.
 fn start_stateright(results: Results<'_>) -> Result<Stateright, CliError> {
     let served = match results.jobs.first() {
         Some(check) => Stateright::serve_jobs(check.clone()),

@@ -1,4 +1,7 @@
-//! `fencepost export`: writes a model as Promela.
+//! `fencepost export`: writes a model as Promela, the language of the SPIN model checker.
+//!
+//! A check can need several searches, each of which is a `Query`. An export has exactly one of
+//! them. A *liveness* property requires that something eventually happens, and cannot be exported.
 
 use std::path::PathBuf;
 
@@ -94,6 +97,7 @@ impl Export {
             Some(out) => files.write(vec![(out.clone(), text.into_bytes())])?,
             None => emit(&text)?,
         }
+        // An incomplete model is exported too, but the exit code says that it cannot pass a check.
         if query.model.omissions.is_empty() {
             Ok(0)
         } else {
@@ -101,17 +105,21 @@ impl Export {
         }
     }
 
-    /// The one search to export.
+    /// Selects the one search to export.
     fn query(&self, file: &ModelFile) -> Result<Query, CliError> {
         let overrides = self.model_args.obeyed_overrides(file)?;
         let request = Request::new(file, &overrides, &self.property);
         let plan = request.plan(self.model_args.variant.as_deref());
         let mut plan = plan.map_err(plan_error)?;
+        // A proof must also cover the executions in which steps take less than a tick, so export
+        // the model that has them.
         if plan.model.program.could_be_faster() {
             plan.model = plan.model.without_lockstep();
         }
         print_problems(&plan.model);
         let is_liveness = |id: &PropertyId| id.is_liveness(&plan.model.program);
+        // A property that the model declares has a search of its own. `selected` returns that
+        // property.
         let selected = |query: &Query| PropertyId::selected_in(&query.model.program);
         let cannot_export = |id: PropertyId| {
             CliError::invalid(format!(
@@ -122,6 +130,8 @@ impl Export {
             return Err(cannot_export(id));
         }
         let mut queries = plan.queries();
+        // Sort the searches for liveness properties last, so that the first search can be exported
+        // if any can.
         queries.order_by(|it| selected(it).filter(is_liveness).is_some());
         let query = queries.remove(0);
         if let Some(id) = selected(&query).filter(is_liveness) {
@@ -151,6 +161,8 @@ impl Export {
         if self.repeat_notices {
             program = program.with_repeated_handlers().unwrap_or(program);
         }
+        // A *class* is a group of counter variables. With `ranks`, the state keeps only the order
+        // of their values.
         for class in program.classes.keys() {
             program.add_counter_keys(class);
         }

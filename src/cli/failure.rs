@@ -70,7 +70,8 @@ impl Failure {
         )
     }
 
-    /// Notes that a file could not be read as an input of this kind.
+    /// Records that a file could not be read as an input of the `expected` kind. If it looks like
+    /// another kind of file, sets `may_be_wrong_file`.
     pub(super) fn after_reading(mut self, file: impl AsRef<Path>, expected: FileKind) -> Failure {
         let file = file.as_ref();
         self.may_be_wrong_file |=

@@ -14,6 +14,7 @@ use super::{CliError, CliResult, write};
 
 const STDIN: &str = "-";
 
+/// The exit code when `--check` finds a file that needs formatting.
 const WOULD_CHANGE: u8 = 1;
 
 /// Format the code in model files
@@ -118,7 +119,9 @@ impl Fmt {
     }
 }
 
-/// An editor replaces its buffer with this output, so fail if sanitising would alter it.
+/// Returns the text for standard output, where control characters and CI commands are neutralised.
+/// An editor replaces its buffer with this output, so the function fails if that would alter the
+/// text.
 fn unchanged(text: &str) -> Result<Sanitised, CliError> {
     let shown = Sanitised::plain(text);
     if shown.as_str() == text {
@@ -132,6 +135,8 @@ fn unchanged(text: &str) -> Result<Sanitised, CliError> {
     )))
 }
 
+/// Writes the formatted files in their original encodings. All files are validated before any file
+/// is replaced.
 fn replace(texts: &[(&Path, Formatted)]) -> Result<(), CliError> {
     let encoded = |(path, text): &(&Path, Formatted)| {
         let (_, encoding) = read::text_and_encoding(path, "the file").map_err(spec_error)?;

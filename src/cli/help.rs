@@ -1,4 +1,5 @@
-//! Puts the everyday commands and options first in the help. Man pages and completions do not pass through here.
+//! Puts the everyday commands and options first in the help. Man pages and shell completions are
+//! not affected.
 
 use clap::builder::PossibleValue;
 use clap::{Arg, Command};
@@ -7,7 +8,8 @@ const EVERYDAY_COMMANDS: [&str; 8] = [
     "check", "explore", "test", "audit", "study", "models", "new", "explain",
 ];
 
-/// The options that `-h` shows. A command that is not listed shows all of its few options.
+/// Pairs of a command and the options that its `-h` shows, separated by spaces. A command that is
+/// not listed has few options, and shows all of them.
 const EVERYDAY_OPTIONS: [(&str, &str); 9] = [
     (
         "check",
@@ -35,6 +37,8 @@ const EVERYDAY_OPTIONS: [(&str, &str); 9] = [
     ("export", "fencing clients set variant property format out"),
 ];
 
+/// Splits the list of commands into "Commands" and "More commands", and shortens the `-h` of each
+/// command.
 pub(super) fn arranged(program: Command) -> Command {
     let everyday = EVERYDAY_COMMANDS
         .iter()
@@ -56,7 +60,8 @@ pub(super) fn arranged(program: Command) -> Command {
         .mut_subcommands(with_short_help)
 }
 
-/// A command whose help is only this list, since clap has one heading for all subcommands.
+/// Builds a dummy command whose help is only this list. This is needed because clap has only one
+/// heading for all subcommands.
 fn list<'a>(heading: &'static str, commands: impl Iterator<Item = &'a Command>) -> Command {
     let commands = commands
         .enumerate()
@@ -68,7 +73,8 @@ fn list<'a>(heading: &'static str, commands: impl Iterator<Item = &'a Command>) 
         .help_template("{all-args}")
 }
 
-/// Leaves the rarer options to `--help`, with the examples that use them.
+/// Hides the less common options, and the examples that use them, from `-h`. `--help` still shows
+/// them.
 fn with_short_help(command: Command) -> Command {
     let Some((_, everyday)) = EVERYDAY_OPTIONS
         .iter()
@@ -96,6 +102,7 @@ fn with_short_help(command: Command) -> Command {
         })
 }
 
+/// Moves the list of an option's possible values from `-h` to `--help`.
 fn with_values_in_long_help(option: Arg) -> Arg {
     let values = option.get_possible_values();
     let names = Vec::from_iter(values.iter().map(PossibleValue::get_name)).join(", ");

@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use fencepost_document::wording::for_a_shell;
 use fencepost_report::{Invocation, ReportOptions};
 
+/// The address on which `fencepost explore` listens by default.
 pub(super) fn default_address() -> SocketAddr {
     SocketAddr::from(([127, 0, 0, 1], 3000))
 }
@@ -16,7 +17,8 @@ pub(super) fn invocation() -> Invocation {
     }
 }
 
-/// The command that is running, without an option that takes a value.
+/// The command line of this process, without `option` and its value. The arguments after `--` are
+/// the command of a worker program, and are all kept.
 pub(super) fn without_option(option: &str) -> String {
     let mut arguments = std::env::args_os().skip(1);
     let (mut command, mut is_of_worker) = (program(), false);
@@ -32,7 +34,7 @@ pub(super) fn without_option(option: &str) -> String {
     command
 }
 
-/// Under `cargo run` the binary is usually not on the `PATH`.
+/// The command that starts Fencepost. Under `cargo run`, the binary is usually not on the `PATH`.
 fn program() -> String {
     let by_cargo = std::env::var_os("CARGO_MANIFEST_DIR").is_some();
     if by_cargo {

@@ -1,4 +1,7 @@
-//! The option `--job`.
+//! The option `--job`, which describes in one line the code that handles a request, a message or a
+//! scheduled run.
+//!
+//! The jobs reach the loader as an override, like a setting from `--set`.
 
 use clap::Args;
 use fencepost_loader::{DEFAULT_MODEL, Override, jobs};
@@ -34,7 +37,7 @@ pub(super) struct JobArgs {
 }
 
 impl JobArgs {
-    /// The model of a command that names none.
+    /// The model to use if the command line does not name a model.
     pub(super) fn default_model(&self) -> &'static str {
         if self.job.is_empty() {
             DEFAULT_MODEL
@@ -43,7 +46,7 @@ impl JobArgs {
         }
     }
 
-    /// The jobs, and then the other overrides.
+    /// Returns the override for the jobs, followed by the other overrides.
     pub(super) fn before(&self, others: Vec<Override>) -> Vec<Override> {
         let own = (!self.job.is_empty()).then(|| jobs::option(&self.job));
         own.into_iter().chain(others).collect()

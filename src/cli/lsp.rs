@@ -13,6 +13,7 @@ use fencepost_search::{Fast, Limits, Verdict};
 use super::{CliError, CliResult};
 use crate::PropertyId;
 
+/// The pages of the manual that the language server uses.
 const MANUAL: &[&str] = &[
     include_str!("../../docs/reference/language.md"),
     include_str!("../../docs/reference/properties.md"),
@@ -63,6 +64,8 @@ impl Lsp {
     }
 }
 
+/// Checks one variant for the editor. Returns the verdicts as the words that `expect` uses, and an
+/// explanation of the most important violation.
 fn check(file: &ModelFile, variant: &str, properties: &[PropertyId]) -> Result<Verdicts, String> {
     let plan = Request::new(file, &[], properties).plan(Some(variant));
     let plan = plan.map_err(|error| PlanError::from(error).render(false))?;

@@ -42,6 +42,7 @@ impl Manual {
     }
 }
 
+/// The name and the page of the program, followed by the name and the page of each subcommand.
 fn pages(program: Command) -> Vec<(String, Man)> {
     let mut program = program.disable_help_subcommand(true);
     program.build();
@@ -71,6 +72,7 @@ fn write_all(directory: &std::path::Path, pages: Vec<(String, Man)>) -> CliResul
     for (name, page) in pages {
         files.push((directory.join(format!("{name}.1")), rendered(&page)?));
     }
+    // `None` means that a page may not replace any kind of file that Fencepost reads.
     Inputs::default().check_outputs(files.iter().map(|(file, _)| (file, None)))?;
     write::replace(&files).map(|()| 0)
 }

@@ -1,4 +1,8 @@
-//! `fencepost margin`: finds the value of one key at which the verdict changes.
+//! `fencepost margin`: finds the value of one setting at which the verdict changes between safe and
+//! unsafe.
+//!
+//! The search for that value is in the crate `fencepost_analyses`. This file validates the
+//! arguments, gives that search a function which checks one value, and writes the report.
 
 use clap::Args;
 use fencepost_analyses::margin::{self, Plan};
@@ -80,7 +84,8 @@ impl Margin {
     }
 
     fn measure(&self, files: &mut OutputFiles) -> Outcome {
-        // The options that do not need the model come first, because a broken model replaces the outputs.
+        // The options that do not need the model are validated first, because an error in the model
+        // replaces the output files, and a usage error must not.
         let mut session = self.search.local_session("margin")?;
         self.model_args.overrides()?;
         let file = one_model("margin", &self.model)?;

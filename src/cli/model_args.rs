@@ -1,4 +1,7 @@
-//! The shared options that select a configuration of a model.
+//! The options that several commands share to select a configuration of a model.
+//!
+//! A *configuration* is a model with a variant and overrides applied. An *override* changes one
+//! setting. It comes from `--set`, or from an option such as `--fencing` that stands for a setting.
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
@@ -80,7 +83,9 @@ fn client_count(text: &str) -> Result<String, String> {
 }
 
 impl ModelArgs {
-    /// The overrides of a command that does not use the pipeline, unless one loses to another key.
+    /// Returns the overrides for a command that does not use the pipeline of `check`. Fails if an
+    /// override would have no effect because another key takes precedence, or if `only-fault` lists
+    /// several faults.
     pub(super) fn obeyed_overrides(&self, file: &ModelFile) -> Result<Vec<Override>, CliError> {
         let overrides = self.overrides()?;
         if overrides.iter().any(SingleFault::is_list) {
@@ -98,7 +103,7 @@ impl ModelArgs {
         self.changes.overrides()
     }
 
-    /// For `check`, the only command that takes any number of clients.
+    /// Returns the overrides for `check`, the only command that accepts `--clients any`.
     pub(super) fn overrides_with_any_clients(&self) -> Result<Vec<Override>, CliError> {
         self.changes.all()
     }
@@ -120,7 +125,8 @@ impl OverrideArgs {
         }
     }
 
-    /// `--storage`, `--fencing`, each `--set` in order, `--clients`, then `only-fault`. No key may come twice.
+    /// Returns all overrides in the order in which they are applied: `--storage`, `--fencing`, each
+    /// `--set`, `--clients`, and then `only-fault`. It is an error to set a key twice.
     fn all(&self) -> Result<Vec<Override>, CliError> {
         let storage = self
             .storage
@@ -150,6 +156,7 @@ impl OverrideArgs {
     }
 }
 
+/// The first key that occurs again later in the list.
 fn duplicate_key(overrides: &[Override]) -> Option<String> {
     let key = |set: &Override| {
         set.argument()
@@ -164,7 +171,8 @@ fn duplicate_key(overrides: &[Override]) -> Option<String> {
     Some(repeated.clone())
 }
 
-/// For the commands whose output has no place for warnings.
+/// Prints on standard error what an incomplete model must still state, and which limits of the real
+/// system its parameters break. This is for the commands whose output has no place for warnings.
 pub(super) fn print_problems(model: &Model) {
     print_omissions(&model.omissions);
     for limit in &model.broken_limits {
@@ -178,6 +186,8 @@ pub(super) fn print_omissions(omissions: &[SpecError]) {
     }
 }
 
+/// Loads the model that an argument names. It is an error if the argument is a directory with
+/// several models.
 pub(super) fn one_model(subcommand: &str, argument: &str) -> Result<ModelFile, Failure> {
     let inputs = resolve::inputs(argument, false, &mut Skipped::default());
     match <[_; 1]>::try_from(inputs) {

@@ -1,4 +1,7 @@
-//! `fencepost models`: lists the catalogue, or prints a model's source, long form or slot layout.
+//! `fencepost models`: lists the *catalogue* of built-in models, or prints one model.
+//!
+//! It can print a model's source, its *long form* (the complete model with code that a model with
+//! only settings stands for), or its *slots* (the variables of the compiled model's state).
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -25,7 +28,7 @@ use super::{CliError, CliResult, write};
 /// own model.
 #[derive(Args)]
 #[command(group(ArgGroup::new("model").args(["name", "job"]).multiple(true)))]
-// `--job` only gets the error that says why jobs cannot be expanded.
+// `--job` is accepted only so that the user gets the error which says why jobs cannot be expanded.
 #[command(mut_arg("job", |job| job.requires("expanded").hide(true)))]
 #[command(after_help = "Examples:
   fencepost models                            list the built-in models
@@ -132,6 +135,8 @@ impl Models {
         }
         let model = file.model(variant, &overrides).map_err(spec_errors)?;
         print_problems(&model);
+        // Compile the model with every applicable property that is not about infinite executions
+        // (loops).
         let asked = Property::ALL
             .into_iter()
             .filter(|property| !property.is_about_loops() && model.not_asked(*property).is_none());
@@ -149,7 +154,9 @@ fn write_pages(directory: &Path) -> Result<(), CliError> {
             .map(|(name, text)| (directory.join(name), text)),
     );
     Inputs::default().check_outputs(files.iter().map(|(file, _)| (file, None)))?;
-    // Most directories have a README.md of their own, and the user has not named that file.
+    // Most directories have a README.md of their own, and the user has not named that file. An
+    // existing file is therefore replaced only if its first line is the first line of the generated
+    // page.
     for (file, page) in files.iter().filter(|(file, _)| file.is_file()) {
         let old = fs::read_to_string(file).unwrap_or_default();
         if old.lines().next() != page.lines().next() {

@@ -1,4 +1,8 @@
-//! `fencepost new`: creates a model file or a worker from a template. Never overwrites a file.
+//! `fencepost new`: creates a model, or a file for `fencepost test`, from a template. It never
+//! overwrites a file.
+//!
+//! A *worker* is a short program that uses the lock library under test. It needs a *support file*,
+//! through which it communicates with `fencepost test`.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -79,7 +83,8 @@ impl New {
                 format!("Check it:  fencepost check {shown}\n"),
             ),
         };
-        // The named file comes last, because it is the one that blocks a second attempt.
+        // The file that the user has named is created last, because the command cannot be repeated
+        // once that file exists.
         let mut files = Vec::new();
         let support = match self.worker.map(Runtime::support_file) {
             None => String::new(),
@@ -100,7 +105,8 @@ impl New {
     }
 }
 
-/// Writes all files before it names any, so that a failure leaves none that is incomplete.
+/// Writes all files under temporary names before it renames any of them, so that a failure does not
+/// leave an incomplete file.
 fn create(files: &[(&Path, &str)]) -> Result<(), CliError> {
     let error = |path: &Path, error: io::Error| {
         let reason = match error.kind() {

@@ -1,6 +1,7 @@
 //! Writes to standard output and standard error, handling colour, width, broken pipes and panics.
 //!
-//! All text passes through [`Sanitised`]; a clippy rule forbids opening these streams elsewhere.
+//! All text passes through [`Sanitised`], which neutralises terminal control characters and CI
+//! commands in untrusted text. A clippy rule forbids opening these streams elsewhere.
 
 #![allow(clippy::disallowed_methods, reason = "this is where text goes out")]
 
@@ -36,11 +37,12 @@ pub(super) fn stderr_is_terminal() -> bool {
     std::io::stderr().is_terminal()
 }
 
+/// Renders text for standard output, in colour if that is wanted.
 pub(super) fn painted(render: impl Fn(&ReportOptions) -> String) -> Sanitised {
     Sanitised::painted(wants_color(), |color| render(&report_options(color)))
 }
 
-/// `None` for a pipe or a file.
+/// The width of the terminal, or `None` if standard output is a pipe or a file.
 fn columns() -> Option<usize> {
     terminal_size_of(std::io::stdout()).map(|(width, _)| width.0.into())
 }
@@ -50,7 +52,7 @@ pub(super) fn for_stdout<T>(render: impl FnOnce() -> T) -> T {
     terminal::with_width(columns().unwrap_or(WIDTH), render)
 }
 
-/// As [`emit`], for a text report, which must fit the terminal.
+/// Like [`emit`], but for a text report, which must fit the width of the terminal.
 pub(super) fn emit_report(render: impl FnOnce() -> Sanitised) -> Result<(), CliError> {
     let text = for_stdout(render);
     match columns() {
@@ -64,7 +66,8 @@ pub(super) fn emit(text: impl Into<Sanitised>) -> Result<(), CliError> {
     write(text.into().as_str().as_bytes())
 }
 
-/// As [`emit`], for a filter that keeps the encoding of its input. A terminal gets UTF-8.
+/// Like [`emit`], but for a filter that keeps the encoding of its input. A terminal always gets
+/// UTF-8.
 pub(super) fn emit_encoded(text: &Sanitised, encoding: Encoding) -> Result<(), CliError> {
     if stdout_is_terminal() {
         write(text.as_str().as_bytes())
@@ -93,7 +96,8 @@ fn write(bytes: &[u8]) -> Result<(), CliError> {
     }
 }
 
-/// Write errors are ignored: there is nowhere left to report them.
+/// Writes a line to standard error. Write errors are ignored, because there is nowhere left to
+/// report them.
 pub(super) fn emit_stderr(message: impl Into<Sanitised>) {
     let mut message = message.into();
     if let Some((width, _)) = terminal_size_of(std::io::stderr()) {
@@ -111,7 +115,9 @@ pub(super) fn print_clap_error(usage: &clap::Error) -> ExitCode {
     } else {
         wants_color()
     };
-    // clap echoes arguments verbatim but strips escapes from its plain text, where `painted` looks for them.
+    // `painted` looks for untrusted escape sequences in the plain text. clap repeats arguments
+    // verbatim in its coloured text, but strips escapes from its plain text, so `painted` would
+    // miss them. Colour is therefore turned off if an argument has an escape.
     let escapes = std::env::args_os().any(|it| it.to_string_lossy().contains('\u{1b}'));
     let shown = Sanitised::painted(color && !escapes, |color| {
         if color {

@@ -98,6 +98,7 @@ impl FromArgMatches for Outputs {
     }
 }
 
+/// Each value of an option, with its position on the command line.
 fn indexed_values<T: Clone + Send + Sync + 'static>(
     matches: &ArgMatches,
     option: &str,
@@ -108,6 +109,8 @@ fn indexed_values<T: Clone + Send + Sync + 'static>(
 }
 
 impl Outputs {
+    /// Adds the default report if no format is given, and rejects formats that cannot share
+    /// standard output.
     fn validated(mut outputs: Vec<Output>) -> Result<Outputs, clap::Error> {
         if outputs.is_empty() {
             outputs.push(DEFAULT);
@@ -152,11 +155,14 @@ impl Outputs {
         all.iter().all(|output| output.format == Format::Human)
     }
 
+    /// Whether the text report goes to standard output. `check` then prints its parts as soon as
+    /// they are known.
     pub(super) fn streams_text(&self) -> bool {
         self.0.contains(&DEFAULT)
     }
 
-    /// The fixes that these reports print, and an HTML page besides if `with_page`.
+    /// Says for which checks these reports print a suggested fix. `with_page` means that another
+    /// option also writes an HTML page.
     pub(super) fn wanted_fixes(&self, with_page: bool) -> WantedFixes {
         let has = |format| self.0.iter().any(|it| it.format == format);
         match self.0[..] {
@@ -198,8 +204,9 @@ impl Outputs {
         })
     }
 
-    /// Writes what `report` returns for each format; its flag says whether that goes to a file. Files come first,
-    /// so that they exist even if standard output is closed.
+    /// Writes what `report` returns for each format. The second argument of `report` says whether
+    /// the text goes to a file. Files are written first, so that they exist even if standard output
+    /// is closed.
     pub(super) fn write_each(
         &self,
         files: &mut OutputFiles,
@@ -247,7 +254,7 @@ impl SingleOutput {
         }])
     }
 
-    /// Whether it asks for more than the text report on standard output.
+    /// Whether the options ask for anything other than the text report on standard output.
     pub(super) fn is_given(&self) -> bool {
         !self.outputs().streams_text()
     }
@@ -256,7 +263,7 @@ impl SingleOutput {
         self.out.is_some()
     }
 
-    /// `text` gets whether to use colour.
+    /// Writes the report. The argument of `text` says whether to use colour.
     pub(super) fn write<E: std::fmt::Display>(
         &self,
         files: &mut OutputFiles,

@@ -18,7 +18,9 @@ use crate::resolve::report_file::is_report;
 #[derive(Default)]
 pub(super) struct Inputs {
     paths: Vec<PathBuf>,
-    /// What `audit` is told about its logs. In `--out *.log`, the first log is not among the `paths`.
+    /// The options with which `audit` reads its logs, and `None` for other commands. They are
+    /// needed to recognise a log that is not among the `paths`, such as the first file that the
+    /// shell substitutes in `--out *.log`.
     dialect: Option<Dialect>,
 }
 
@@ -88,9 +90,10 @@ impl Inputs {
         Ok(())
     }
 
-    /// Why an output must not take the place of this file.
+    /// The reason why an output must not replace this file, or `None` if it may.
     fn conflict(&self, output: &Path, purpose: Option<FileKind>) -> Option<String> {
-        // Under these names, a report would be taken for a broken input from then on.
+        // If a report had one of these extensions, later commands would mistake it for a broken
+        // input.
         let is_reserved = has_extension(output, "lock")
             || has_extension(output, "toml") && !matches!(purpose, Some(SCHEDULE | EXPECTATIONS));
         match FileKind::of_existing(output, self.dialect.as_ref()) {
@@ -112,8 +115,9 @@ impl Inputs {
         }
     }
 
-    /// An input with the same extension as an existing file that is not a report. The shell expands `--out *.log` to
-    /// several names, so `--out` gets a file that was meant as an input.
+    /// If `output` is an existing file that is not a report, returns an input with the same
+    /// extension. The shell expands `--out *.log` to several names, so that `--out` gets a file
+    /// that was meant as an input.
     fn lookalike(&self, output: &Path) -> Option<&Path> {
         if !output.is_file() || is_stream(output) {
             return None;
@@ -128,7 +132,9 @@ impl Inputs {
     }
 }
 
-/// Logs often have no extension, and a rotated log has a second extension, as in `app.log.1` or `app.log.gz`.
+/// Whether `file` looks like a log of the same kind as `log`, although their last extensions do not
+/// match. Logs often have no extension, and a rotated log has a second extension, as in `app.log.1`
+/// or `app.log.gz`.
 fn is_sibling_log(log: &Path, file: &Path) -> bool {
     let name = log.file_name().unwrap_or_default().to_string_lossy();
     match file.extension().and_then(OsStr::to_str) {
@@ -137,7 +143,8 @@ fn is_sibling_log(log: &Path, file: &Path) -> bool {
     }
 }
 
-/// The comparison sees through links, and through letter case on file systems that ignore it.
+/// Whether `file` is the same file as one of the `others`. The comparison follows links, and
+/// ignores letter case on file systems that ignore it.
 fn is_among(file: &Path, others: &[PathBuf]) -> bool {
     let is_same = |other: &PathBuf| is_same_file(other, file).unwrap_or(false);
     file.is_file() && others.iter().any(is_same)

@@ -1,4 +1,7 @@
 //! The progress of searches and sweeps, shown on standard error if that is a terminal.
+//!
+//! While a search runs, a separate thread reads its counters and redraws a status line. A *caption*
+//! above that line shows a notification from the check, such as the first violation.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError};
@@ -15,7 +18,9 @@ use indicatif::{HumanCount, ProgressBar, ProgressStyle};
 
 use super::output::{emit_stderr, for_stdout, stderr_is_terminal};
 
+/// A search that ends sooner than this does not show its progress, unless there is a caption.
 const SHOWN_AFTER: Duration = Duration::from_secs(1);
+/// After this time, a debug build prints the hint `DEBUG_BUILD`.
 const HINT_AFTER: Duration = Duration::from_secs(3);
 const REFRESH_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -26,10 +31,12 @@ const SPINNER: &str = "{spinner} {wide_msg}\n  Ctrl-C reports partial results";
 
 static HINT: Once = Once::new();
 
-/// Held by the search that shows its progress, if several run at once.
+/// If several searches run at the same time, only the search that holds this lock shows its
+/// progress.
 static LINE: Mutex<()> = Mutex::new(());
 
-/// What is known so far. It stands above the counts until the report replaces it.
+/// The caption, which says what is known so far. It is shown above the counts until the report
+/// replaces it.
 static CAPTION: Mutex<String> = Mutex::new(String::new());
 
 fn caption() -> MutexGuard<'static, String> {
@@ -84,6 +91,7 @@ impl Drop for Progress {
     }
 }
 
+/// The loop of the progress thread. `turn` holds the lock `LINE` once this search may draw.
 fn follow(watch: &ProgressHandle, is_over: &AtomicBool) {
     let begin = Instant::now();
     let bar = ProgressBar::no_length();
@@ -121,9 +129,9 @@ fn line(watch: &ProgressHandle, elapsed: Duration) -> String {
             .max(1);
     let memory = resident().map(|bytes| format!(", {} MiB", HumanCount(bytes as u64 >> 20)));
     let count = |number: &AtomicUsize| HumanCount(number.load(Ordering::Relaxed) as u64);
-    // Not every engine searches level by level.
+    // Not every engine searches level by level, so a depth of 0 is not shown.
     let depth = Some(count(&watch.depth)).filter(|it| it.0 > 0);
-    // A narrow terminal cuts off the end.
+    // The most important figures come first, because a narrow terminal cuts off the end.
     format!(
         "{} s: {} states{}, {}/s{}, {} queued",
         elapsed.as_secs(),
@@ -135,7 +143,8 @@ fn line(watch: &ProgressHandle, elapsed: Duration) -> String {
     )
 }
 
-/// The bar of a sweep. It is redrawn on a timer, because one cell can take long.
+/// The progress bar of a sweep, in which a cell is one combination of values. It is redrawn on a
+/// timer, because one cell can take a long time.
 pub(super) fn of_cells(cells: usize) -> ProgressBar {
     let template = "{bar:10} {pos} of {len} cells in {elapsed}, {eta} left (Ctrl-C keeps them)";
     let bar = ProgressBar::new(cells as u64).with_style(style(template));

@@ -9,7 +9,8 @@ use indexmap::IndexSet;
 
 use crate::PropertyId;
 
-/// Offers the predefined names for help and completion, but accepts any: the model may declare it.
+/// Offers the built-in names for help and completion, but accepts any name, because the model may
+/// declare a property of its own.
 #[derive(Clone)]
 pub(super) struct PropertyName;
 

@@ -1,4 +1,7 @@
 //! `fencepost run`: executes one schedule file and reports its violations.
+//!
+//! A *schedule* fixes one execution of a model or of jobs. A counterexample is saved as a schedule
+//! with a `path`, which lists every event.
 
 use std::path::Path;
 
@@ -77,7 +80,8 @@ impl Run {
         })
     }
 
-    /// Adds how to save the schedule again, if it is a saved counterexample that its own built-in model no longer allows.
+    /// Adds to the error a command that saves the schedule again. This applies only to a saved
+    /// counterexample that its built-in model no longer allows.
     fn with_upgrade_step(
         &self,
         error: SpecError,
@@ -91,7 +95,8 @@ impl Run {
             .flat_map(|summary| summary.split([' ', ':', ',']));
         let property =
             words.find(|word| subject.check_known((*word).into(), &SpecError::new).is_ok());
-        // The user's own options may be what rules the path out.
+        // If the schedule runs without overrides, the cause is the user's options and not a change
+        // of the model.
         if !is_built_in(&file.model.origin) || !file.has_path() || file.run(&[]).is_ok() {
             return error;
         }
@@ -134,6 +139,7 @@ impl Run {
         Ok(())
     }
 
+    /// Runs a schedule of jobs, which are described in one line each instead of by a model.
     fn execute_jobs(
         &self,
         file: &ScheduleFile,
@@ -189,6 +195,7 @@ impl Run {
         if !self.property.is_empty() {
             execution = execution.requiring(&self.property);
         }
+        // `search` is the `check` command that searches all schedules, for the report to suggest.
         let search =
             report::search(&file, &overrides, &execution, &invocation()).map_err(spec_error)?;
         let text = |color| {

@@ -1,4 +1,9 @@
-//! `check --save-expect`: writes the model files, and reports what changed.
+//! `check --save-expect`: writes the verdicts into the model files, and reports what changed.
+//!
+//! An *expectation* is the verdict that a variant's `expect` table states for a property. A
+//! `Recording` is a model file that has been read for editing. A result is *left* if it does not
+//! pass and cannot be saved, for example because it is unknown. The `Block` is the summary at the
+//! end of the output.
 
 use std::fmt::Write as _;
 
@@ -44,7 +49,8 @@ pub(super) fn open(input: Input) -> Result<Recording, LoadError> {
     Err(LoadError { origin, errors })
 }
 
-/// Saves the verdicts, and returns what a check of them would conclude. After an error, no file has changed.
+/// Saves the verdicts, and returns the conclusion that a check of the updated files would have.
+/// After an error, no file has changed.
 pub(super) fn save(recordings: &[Recording], results: Results<'_>) -> Result<Conclusion, CliError> {
     let checks = results.models;
     if let Some(error) = checks.iter().find_map(|check| check.model_error()) {
@@ -103,6 +109,7 @@ fn not_saved(errors: Vec<SpecError>) -> CliError {
     spec_errors(errors.into_iter().map(|it| it.note(note)).collect())
 }
 
+/// Lists the changed expectations of one file, by variant.
 fn described(origin: &str, update: &Update) -> String {
     let mut text = printable(origin) + "\n";
     if let Some(name) = update.new_variant {
@@ -130,7 +137,8 @@ fn described(origin: &str, update: &Update) -> String {
     text + "\n"
 }
 
-/// What no expectation can record of a check of jobs: the name of the configuration, its conclusion and the reason.
+/// The results of a check of jobs that do not pass and cannot be saved. Each is the name of the
+/// configuration, the conclusion and the reason.
 fn left_of_jobs(check: &JobCheck) -> Vec<(String, Conclusion, String)> {
     let is_recorded = |verdict: &JobVerdict<'_>| {
         verdict.status != Status::Unknown && Verdicts::of_jobs(check).is_some()
@@ -151,9 +159,13 @@ fn left_of_jobs(check: &JobCheck) -> Vec<(String, Conclusion, String)> {
         .collect()
 }
 
+/// Builds the summary. `changes` is the number of changed expectations, and `files` is the number
+/// of changed files.
 fn block(results: Results<'_>, changes: usize, files: usize) -> Block {
     let checks = results.models;
     let rows = || checks.iter().flat_map(|check| check.properties());
+    // A verdict cannot be saved if it is unknown, or if it is for the file's own settings, which
+    // are checked beside the variants and do not have an `expect` table.
     let is_left = |row: &&PropertyResult| {
         row.status.conclusion() != Conclusion::Holds
             && (row.word_to_expect().is_none() || row.plan.is_beside_variants())
@@ -173,6 +185,8 @@ fn block(results: Results<'_>, changes: usize, files: usize) -> Block {
             verdict::sentence(it),
         )
     });
+    // Each item is the name of a configuration, its conclusion and the reason. The worst of these
+    // conclusions is the conclusion of the command.
     let left = Vec::from_iter(
         results
             .jobs

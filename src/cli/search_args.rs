@@ -1,6 +1,9 @@
-//! Shared search options (engine, threads, limits, cluster).
+//! The search options that several commands share: the engine, threads, limits and cluster.
 //!
-//! Limits apply to the whole command, not to each search.
+//! An *engine* is an implementation of the search. A *timed* model, which has real durations
+//! instead of ticks, always uses the *zone engine*. A *cluster* is a group of processes that share
+//! one search, and its process 0 writes the reports. A `Session` has the engine and the limits for
+//! all searches of a command. The limits apply to the whole command, not to each search.
 
 use std::num::NonZero;
 use std::path::PathBuf;
@@ -83,7 +86,7 @@ pub(super) struct SweepSearch {
 }
 
 impl SearchArgs {
-    /// Checks the options that depend on no model, and reads the list of hosts.
+    /// Checks the options that do not depend on a model, and reads the list of hosts.
     pub(super) fn validate(&self) -> Result<Option<Cluster>, CliError> {
         self.check_engine_options()?;
         self.cluster()
@@ -94,8 +97,9 @@ impl SearchArgs {
         self.process.is_some_and(|process| process > 0)
     }
 
-    /// `cluster` comes from [`SearchArgs::validate`]. The timeout counts from `begin`. Ctrl-C stops the searches, and so
-    /// does the end of `revision`.
+    /// Starts a session. `cluster` comes from [`SearchArgs::validate`], and the timeout counts from
+    /// `begin`. Ctrl-C stops the searches. With `--watch`, saving a model also stops them, because
+    /// that ends the `revision`.
     pub(super) fn session(
         &self,
         cluster: Option<Cluster>,
@@ -117,7 +121,7 @@ impl SearchArgs {
         })
     }
 
-    /// For a check of `explore`, whose progress a page shows.
+    /// Starts a session for a check of `explore`, whose progress is shown on a web page.
     pub(super) fn session_for_page(
         &self,
         interrupt: &Arc<AtomicBool>,
@@ -176,6 +180,7 @@ impl SearchArgs {
         ))
     }
 
+    /// The limits and the number of threads for the cells of `sweep`.
     pub(super) fn cells(&self, stop: &Arc<AtomicBool>) -> Result<SweepSearch, CliError> {
         self.reject_hosts("sweep")?;
         self.check_engine_options()?;
@@ -218,8 +223,9 @@ impl SearchArgs {
         )))
     }
 
-    /// The other engines are cross-checks: they have no cluster mode or memory accounting, the plain one
-    /// is sequential, and stateright counts its states only at the end.
+    /// Rejects the options that the selected engine does not support. The engines other than `fast`
+    /// exist to cross-check its results, and do not support a cluster or a memory limit. The plain
+    /// engine has one thread, and stateright counts its states only at the end.
     fn check_engine_options(&self) -> Result<(), CliError> {
         let option = match self.engine {
             EngineKind::Fast => return Ok(()),
@@ -250,7 +256,7 @@ impl SearchArgs {
         self.max_states.and_then(|it| usize::try_from(it).ok())
     }
 
-    /// In bytes.
+    /// The memory limit in bytes.
     pub(super) fn max_memory(&self) -> Option<usize> {
         let mib = usize::try_from(self.max_memory?).ok()?;
         Some(mib.saturating_mul(1 << 20))

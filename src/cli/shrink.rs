@@ -1,4 +1,10 @@
-//! The note after a search was cut off: which variables take the most values, and which settings shrink them.
+//! Builds the note that follows a search which a limit has stopped. The note says how to make the
+//! search smaller.
+//!
+//! It samples the model's states, and names the variables that take the most distinct values. It
+//! then tries smaller settings, such as one server fewer, and suggests the settings that save the
+//! most bits per state. A model with real durations is not sampled, and gets only the advice to
+//! reduce its clients, servers or pauses.
 
 use std::time::{Duration, Instant};
 
@@ -9,18 +15,20 @@ use fencepost_loader::ModelFile;
 use fencepost_search::size::Size;
 use fencepost_search::{Limit, Limits, Undecided};
 
-/// The most states that are sampled.
+/// The largest number of states that are sampled.
 const SAMPLE: usize = 20_000;
 
-/// The most variables, and the most settings, that are named.
+/// The largest number of variables, and of settings, that the note names.
 const SHOWN: usize = 4;
 
 /// How long the estimate may take after a timeout or Ctrl-C.
 const GRACE: Duration = Duration::from_millis(500);
 
-/// `None` if the search was complete, or nothing is known within the time left.
+/// Returns the note. Returns `None` if the search was complete, or if the estimate has no result in
+/// the time that is left.
 pub(super) fn note(file: &ModelFile, plan: &CheckPlan, search: &Search) -> Option<String> {
-    // Then the size of the search was not the cause.
+    // `Confirming` means that all states were searched, and the limit came while possible
+    // violations were being confirmed. The size of the search was then not the cause.
     if search
         .found
         .undecided
@@ -38,6 +46,8 @@ pub(super) fn note(file: &ModelFile, plan: &CheckPlan, search: &Search) -> Optio
     };
     let limits = limits.begun();
     let variant = plan.variant.as_deref();
+    // Each candidate is a smaller setting that the model accepts, paired with the program that
+    // results.
     let settings = file.settings(variant, &plan.overrides).ok()?.smaller();
     let candidates = settings
         .into_iter()
@@ -58,7 +68,8 @@ pub(super) fn note(file: &ModelFile, plan: &CheckPlan, search: &Search) -> Optio
              servers and faults, and not with the length of the durations";
         return Some(cause.to_owned() + &advice(settings, &plan.overrides));
     }
-    // The walks leave half of the time for the settings.
+    // Sampling the states may take only half of the time, which leaves the rest for trying the
+    // settings.
     let half = Limits {
         time: limits.time.map(|it| it / 2),
         ..limits.clone()
@@ -72,6 +83,8 @@ pub(super) fn note(file: &ModelFile, plan: &CheckPlan, search: &Search) -> Optio
     let largest: Vec<_> = largest
         .map(|(name, values)| format!("`{name}` ({values})"))
         .collect();
+    // Pairs of the bits that a setting saves per state and the setting, with the largest saving
+    // first.
     let mut savings: Vec<_> = candidates
         .filter_map(|(program, setting)| Some((size.saving(&program, &limits)?, setting)))
         .filter(|it| it.0 > 0.0)
@@ -87,6 +100,8 @@ pub(super) fn note(file: &ModelFile, plan: &CheckPlan, search: &Search) -> Optio
     })
 }
 
+/// Suggests the settings as `--set` options. `given` has the overrides that the user has already
+/// passed.
 fn advice(settings: impl Iterator<Item = Override>, given: &[Override]) -> String {
     let settings: Vec<_> = settings.take(SHOWN).collect();
     let option = |it: &Override| format!("--set {}", it.argument());

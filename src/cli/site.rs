@@ -1,4 +1,5 @@
-//! [`Site`]: the server of `explore`, which runs beside the check, and the addresses that the terminal shows for it.
+//! [`Site`]: the web server of `explore`, which runs on its own thread during the check. This file
+//! also prints the server's URLs in the terminal.
 
 use std::cell::Cell;
 use std::io;
@@ -20,11 +21,11 @@ use super::CliError;
 use super::invocation::invocation;
 use super::output::{emit_report, emit_stderr};
 
-/// How long the address waits for a first result. Most errors in a model end the command within this time, before it has
-/// opened a browser.
+/// How long to wait for a first result before the address is printed anyway. Most errors in a model
+/// end the command within this time, before it has opened a browser.
 const PATIENCE: Duration = Duration::from_millis(400);
 
-/// What accompanies the address.
+/// What else happens when the address is printed.
 #[derive(Clone, Copy)]
 pub(super) struct Announcement {
     pub opens_browser: bool,
@@ -35,14 +36,15 @@ pub(super) struct Announcement {
 /// A running server.
 pub(super) struct Site {
     pub model: Reloadable,
-    /// The pages show it until the check has a result.
+    /// The progress of the check, which the pages show until the check has a result.
     pub progress: Arc<ProgressHandle>,
     announcer: Arc<Announcer>,
     /// Whether the running check has shown a result.
     has_shown: Cell<bool>,
-    /// Whether it has shown all verdicts.
+    /// Whether the running check has shown all verdicts, instead of only a preview.
     has_verdicts: Cell<bool>,
     serving: JoinHandle<io::Result<()>>,
+    /// The empty working directory, which is deleted when the site is dropped.
     _directory: TempDir,
 }
 
@@ -53,7 +55,8 @@ struct Announcer {
 }
 
 impl Site {
-    /// Serves the configuration with this name until `quit` is set, and sets `quit` if the server fails. It leaves the working directory.
+    /// Serves the configuration with this name until `quit` is set, and sets `quit` if the server
+    /// fails. It changes the working directory of the process to an empty directory.
     pub(super) fn start(
         address: &Address,
         name: String,
@@ -83,7 +86,8 @@ impl Site {
             first_time: Once::new(),
         });
         let waiting = Arc::downgrade(&announcer);
-        // Without this thread, the first result prints the address.
+        // This thread prints the address after `PATIENCE`. If the thread cannot be started, the
+        // first result prints the address.
         let _ = thread::Builder::new().spawn(move || {
             thread::sleep(PATIENCE);
             waiting.upgrade().map(|announcer| announcer.once(None))
@@ -111,7 +115,8 @@ impl Site {
         self.has_shown.get()
     }
 
-    /// Serves a result. The first result of each check prints the address, and the first with all verdicts prints their links.
+    /// Serves a result. The first result of each check prints the address. The first result that
+    /// has all verdicts also prints the links to the counterexamples, if these links are wanted.
     pub(super) fn show(&self, result: Stateright, pending: Option<Pending>) {
         let is_reload = !self.has_shown.replace(true) && self.model.has_result();
         let has_new_links = pending != Some(Pending::Verdicts) && !self.has_verdicts.replace(true);
@@ -119,6 +124,8 @@ impl Site {
         self.model.show(result.clone());
         let announcer = &self.announcer;
         let links = (has_new_links && announcer.announcement.has_links).then_some(&result);
+        // `once` prints only the first time. After that, print again for new links or for a
+        // reloaded model.
         if !announcer.once(links) && (links.is_some() || is_reload) {
             announcer.print(links);
         }

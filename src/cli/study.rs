@@ -1,4 +1,7 @@
-//! `fencepost study`: prints the computed sections of the study guide.
+//! `fencepost study`: checks the claims of the study guide, and prints the results.
+//!
+//! The *study guide* is the essay about distributed locks on which the default model is based. Each
+//! `GuideSection` runs the searches for one section of that essay.
 
 use clap::Args;
 use fencepost_analyses::study::{GuideSection, SearchOptions, StudyError, Summary, work};
@@ -54,6 +57,8 @@ impl Study {
             let progress = Progress::show(&limits);
             let body = for_stdout(|| section.compute(&options, &searches));
             drop(progress);
+            // A `Defect` is a bug in Fencepost. Any other error is printed under the heading of its
+            // section.
             if let Err(defect @ StudyError::Defect(_)) = &body {
                 return Err(CliError::Internal(defect.to_string()));
             }
@@ -101,6 +106,7 @@ impl Study {
     }
 }
 
+/// Whether the error is a timeout or Ctrl-C, which applies to the whole command.
 fn stops_all_sections(error: &StudyError) -> bool {
     matches!(
         error,

@@ -1,4 +1,7 @@
 //! `fencepost sweep`: checks a grid of parameter values and writes it as text, images or tables.
+//!
+//! An *axis* is a setting with a range of values, and a *cell* is one combination of values, which
+//! gets its own check. A *target* is an output that `--svg`, `--png`, `--csv` or `--json` asks for.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -178,6 +181,7 @@ impl Sweep {
         for (file, format) in targets {
             format.write(files, &result, *file)?;
         }
+        // A target that goes to standard output replaces the report there.
         let is_shown = targets.iter().any(|(file, _)| file.is_none());
         if !is_shown || self.output.has_file() {
             self.output.write(
@@ -192,11 +196,14 @@ impl Sweep {
     fn plan(&self, files: &mut OutputFiles, limits: &Limits) -> Result<Plan, Failure> {
         let (axes, models): (Vec<_>, Vec<_>) =
             self.arguments.iter().partition(|word| Axis::is_meant(word));
-        // The options that do not need the model come first, because a broken model replaces the outputs.
+        // The options that do not need the model are validated first, because an error in the model
+        // replaces the output files, and a usage error must not.
         self.model_args.overrides()?;
         let file = match models.as_slice() {
             [] => one_model("sweep", sweep::DEFAULT_MODEL)?,
             [model] => one_model("sweep", model).map_err(|failure| {
+                // Without any axis, the arguments are wrong whatever the file contains, so this is
+                // a usage error.
                 let is_in_input = failure.is_in_input && !axes.is_empty();
                 failure.in_input_if(is_in_input)
             })?,
@@ -250,6 +257,7 @@ impl Sweep {
     ) -> Result<SweepReport, CliError> {
         let progress = progress::of_cells(plan.cells());
         let options = SweepOptions {
+            // Each cell is searched on one thread, and several cells run in parallel.
             backend: &|| self.search.local_backend(1),
             limits: cells.limits,
             threads: Some(cells.threads),
@@ -264,6 +272,7 @@ impl Sweep {
     }
 }
 
+/// Converts the failure of a cell to an error that names the cell.
 fn failed(CellFailure { error, cell }: CellFailure) -> CliError {
     let in_cell = |message: String| format!("in the cell {cell}:\n\n{message}");
     let error = match error {

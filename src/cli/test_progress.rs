@@ -1,4 +1,8 @@
-//! The progress of `fencepost test` on standard error: a bar on a terminal, and otherwise a line now and then.
+//! The progress of `fencepost test` on standard error: a bar on a terminal, and otherwise a line at
+//! regular intervals.
+//!
+//! A *schedule* is one run of the program under test with certain faults. A failure
+//! is *unconfirmed* when it is first found, and is later either confirmed or dismissed.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -11,7 +15,7 @@ use super::output::{emit_stderr, stderr_is_terminal};
 use super::progress::style;
 
 const LOG_INTERVAL: Duration = Duration::from_secs(15);
-/// A test that takes longer gets the advice to fork.
+/// If a test takes longer than this and could use `--fork`, `FORK_ADVICE` is printed once.
 const LONG_TEST: Duration = Duration::from_secs(30);
 const FORK_ADVICE: &str =
     "note: this is a Python program, so --fork can make the test several times faster";

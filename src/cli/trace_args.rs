@@ -1,4 +1,9 @@
-//! `--trace-format`, `--trace-out` and `--report`: validates destinations and writes counterexamples.
+//! `--trace-format`, `--trace-out` and `--report`: validates destinations and writes
+//! counterexamples.
+//!
+//! A *trace* is a counterexample in a format for people or for other tools. A counterexample can
+//! also be saved as a *schedule*, which `fencepost run` replays. A *stem* is the part of a file
+//! name that identifies one counterexample, such as `lost-update`.
 
 use std::path::{Path, PathBuf};
 
@@ -84,7 +89,8 @@ impl Format {
         traces.chain([Format::Schedule])
     }
 
-    /// `.itf.json` comes before `.json`, so the longer match wins.
+    /// The format that a file's extension selects. `.itf.json` is tried before `.json`, so the
+    /// longer match wins.
     fn of_file(file: &str) -> Option<Format> {
         Format::all().find(|format| file.to_ascii_lowercase().ends_with(format.extension()))
     }
@@ -155,7 +161,8 @@ impl Destinations {
         }
     }
 
-    /// Lists the file of each counterexample that the plans can have. `is_one` is as in [`Destinations::write`].
+    /// Lists a file for each counterexample that the plans can produce. `is_one` means that the
+    /// options allow at most one counterexample.
     pub(super) fn add_counterexamples(
         &self,
         files: &mut OutputFiles,
@@ -167,7 +174,8 @@ impl Destinations {
             None | Some((_, None) | (Format::HTML, _)) => {}
             Some((format, Some(file))) if is_one => files.add(file, format.content()),
             Some((format, Some(file))) => {
-                // The file itself is not written, but a name that belongs to an input shows a mistake.
+                // The file itself is not written, only files with a stem added. But if its name is
+                // the name of an input, the user has made a mistake.
                 files
                     .inputs
                     .check_outputs([(file, format.content().purpose())])?;
@@ -192,16 +200,18 @@ impl Destinations {
         self.trace.is_none() && self.report.is_none()
     }
 
-    /// Whether an HTML page is among them.
+    /// Whether an HTML page is among the destinations.
     pub(super) fn has_page(&self) -> bool {
         self.report.is_some() || matches!(self.trace, Some((Format::HTML, _)))
     }
 
+    /// Whether a counterexample goes to standard output, in place of the report.
     pub(super) fn take_standard_output(&self) -> bool {
         matches!(self.trace, Some((_, None)))
     }
 
-    /// `is_one` means that the options allow at most one counterexample.
+    /// Writes the counterexamples. `is_one` means that the options allow at most one
+    /// counterexample.
     pub(super) fn write(
         &self,
         outputs: &mut OutputFiles,
@@ -224,7 +234,9 @@ impl Destinations {
                 None => print(*format, &drawn)?,
                 Some(file) => {
                     let named = named(*format, file, is_one, drawn);
-                    // A further check can report a property that no plan has, such as progress without faults.
+                    // These files may not have been listed before the search, because a follow-up
+                    // check can report a property that no plan has, such as progress without
+                    // faults.
                     for (path, _) in &named {
                         outputs.add_late(path, format.content())?;
                     }

@@ -1,4 +1,9 @@
-//! The report of a run that has no result, in each format. Every CI tool must read this report as a failure.
+//! The report of a run that does not have a result, in each format. Every CI tool must read this
+//! report as a failure.
+//!
+//! A command writes this report to its output files when it starts to work, so that an interrupted
+//! run does not leave an old result behind. It writes the report again, with the error, if it
+//! fails.
 
 use std::time::Duration;
 
@@ -44,6 +49,7 @@ impl Unfinished<'_> {
         }
     }
 
+    /// The report for a run that has ended with an error.
     pub(super) fn after(failure: &Failure) -> Unfinished<'_> {
         let message = failure.error.message();
         let message = anstream::adapter::strip_str(message.as_str()).to_string();
@@ -72,12 +78,13 @@ impl Unfinished<'_> {
             (Format::Github, None) => {
                 let (block, rest) = self.block();
                 let title = "Fencepost did not finish".to_owned();
+                // The annotation points to line 1 and column 1 of the file.
                 Sanitised::annotations(&block.annotation(title, (file, 1, 1), rest).render(&base()))
             }
         })
     }
 
-    /// A block with the first line of the message, and the other lines.
+    /// Returns a summary block with the first line of the message, and the remaining lines.
     fn block(&self) -> (Block, &str) {
         let (first, rest) = self.message.split_once('\n').unwrap_or_default();
         let block = Block::new(Conclusion::ModelError, first.trim_prefix("error: "));

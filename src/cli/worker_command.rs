@@ -1,4 +1,7 @@
-//! Finds a mistyped program or script in the command of a worker, before `test` replaces its outputs.
+//! Finds a mistyped program or script in the command of a worker, before `fencepost test` replaces
+//! its output files.
+//!
+//! A *worker* is the user's program that `test` runs, as in `fencepost test -- python3 worker.py`.
 
 use std::env;
 use std::path::{Path, is_separator};

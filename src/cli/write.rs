@@ -1,4 +1,7 @@
-//! Checks and writes the output files of a command, and words the errors.
+//! Checks and writes the output files of a command, and builds the error messages.
+//!
+//! To *stage* a file is to write its content to a temporary file, which is later renamed to the
+//! destination.
 
 use std::fs;
 use std::path::{Path, PathBuf, is_separator};
@@ -30,7 +33,8 @@ pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
             "it is the name of a directory; add a file name",
         ));
     }
-    // The first entry that has to be created, or else the file itself.
+    // `first` is the outermost directory that has to be created, or the file itself if its
+    // directory exists.
     let missing = place.ancestors().take_while(|path| !path.exists());
     let first = missing.last().unwrap_or(&place);
     let cannot_create = |cause: &str| {
@@ -53,7 +57,8 @@ pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
     check_editable(file)
 }
 
-/// Refuses a read-only file. Replacing it would need only the right to write to its directory.
+/// Rejects a read-only file. This check is needed because replacing the file by a rename requires
+/// only the right to write to its directory.
 pub(super) fn check_editable(file: &Path) -> Result<(), CliError> {
     match fs::metadata(file).ok().filter(fs::Metadata::is_file) {
         Some(old) if old.permissions().readonly() => {
@@ -65,7 +70,8 @@ pub(super) fn check_editable(file: &Path) -> Result<(), CliError> {
     }
 }
 
-/// Each file is staged as soon as it is rendered, so only one file is in memory.
+/// Writes the files into a directory. Each file is staged as soon as it is rendered, so only one
+/// file is in memory.
 pub(super) fn into_directory(
     directory: &Path,
     files: impl Iterator<Item = serde_json::Result<File>>,

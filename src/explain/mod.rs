@@ -1,4 +1,8 @@
-//! The text of `fencepost explain`.
+//! The text of `fencepost explain`, which looks a name up in three sources.
+//!
+//! A *topic* is a property, a defect that `test` finds, or a fault. A *term* is an entry of the
+//! glossary. A *recipe* shows the real code for a step of a job or for a storage rule. One name can
+//! be in several sources.
 
 mod glossary;
 mod recipes;
@@ -41,7 +45,8 @@ pub(crate) fn list() -> String {
 pub(crate) fn describe(words: &str) -> Result<String, String> {
     let (topics, terms) = (topics::all(), glossary::terms());
     let name = spelling::as_name(words);
-    // A schedule writes a fault that ends at an event as `pause-until-hold`.
+    // The schedules of `test` write a fault that ends at an event as `pause-until-hold`. The stem,
+    // `pause`, is then the name of the fault.
     let (stem, event) = name.split_once("-until-").unzip();
     let texts_of = |matches: &dyn Fn(&str) -> bool| {
         let topics = topics.iter().filter(|topic| {
@@ -58,7 +63,8 @@ pub(crate) fn describe(words: &str) -> Result<String, String> {
     if texts.is_empty() {
         texts = texts_of(&|it| spelling::is_same_word(it, &name));
     }
-    // A recipe does not hide other forms of its name: `reads` is also the plural of a term.
+    // Recipes are matched last, so that a recipe does not hide other forms of its name. For
+    // example, `reads` is a storage rule and also the plural of a term.
     if let Some(recipe) = recipes::all().find(|recipe| recipe.names.contains(&name)) {
         texts.insert(0, recipe.text());
     }

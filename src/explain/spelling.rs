@@ -1,4 +1,5 @@
-//! Matches the words of a report with names, whatever their case and inflection.
+//! Matches a word that the user has typed with the names that `explain` knows, whatever its case
+//! and inflection.
 
 /// Each regular English ending, and what replaces it in the base form.
 const ENDINGS: [(&str, &str); 12] = [

@@ -1,6 +1,9 @@
-//! The properties, defects and faults, from the files beside this one.
+//! The properties, defects and faults that `explain` describes. They are read from the TOML files
+//! in this directory.
 //!
-//! Their texts are Markdown, because `tests/cli/explain.rs` writes the rows of the manual's tables from them.
+//! A *defect* is a known kind of bug in lock code, which `fencepost test` finds. A *seeded fault*
+//! is a deliberate bug that a model can turn on. The texts are Markdown, because
+//! `tests/cli/explain.rs` writes the rows of the manual's tables from them.
 
 use std::collections::BTreeMap;
 
@@ -16,6 +19,8 @@ pub(crate) enum Kind {
     TestFault,
 }
 
+/// The commands that can check a property. A property's field of the same name is not empty if that
+/// command checks it.
 pub(crate) const COMMANDS: [&str; 3] = ["check", "test", "audit"];
 
 /// A property, a defect or a fault. Every topic has the fields `names`, `meaning`, `example` and `repair`.
@@ -60,6 +65,8 @@ pub(crate) fn all() -> Vec<Topic> {
     kinds.into_iter().flatten().collect()
 }
 
+/// Reads the topics of one file. A topic without a `repair` gets the repair that reports suggest
+/// for it.
 fn read(kind: Kind, text: &str) -> Vec<Topic> {
     let topic = |mut fields: BTreeMap<String, String>| {
         let usual = fencepost_report::hints::repair::usual(&fields["names"]);
@@ -80,6 +87,7 @@ pub(super) fn tables(text: &str) -> Vec<BTreeMap<String, String>> {
     tables.map(strings).collect()
 }
 
+/// The defects come from the test harness, and `defects.toml` adds an example for each.
 fn defects() -> Vec<Topic> {
     let mut examples = strings(&parse(include_str!("defects.toml")));
     let topics = fencepost_harness::defects().map(|it| {

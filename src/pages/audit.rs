@@ -1,4 +1,7 @@
-//! The HTML report of an audit.
+//! The HTML report of `fencepost audit`, which looks for violations in the logs of a real system.
+//!
+//! A *finding* is one case of a problem, and lists its events by their indices in the history. Each
+//! event becomes a `Step` of a sequence diagram.
 
 use fencepost_audit::command::{Audit, findings, text};
 use fencepost_audit::{Op, Outcome, Property};
@@ -24,10 +27,12 @@ pub(crate) fn page_of(audit: &Audit) -> String {
             sections += &section(&findings::title(result), &steps);
         }
     }
+    // The page also has the text report, without colour (`false`) and in its verbose form (`true`).
     page(&text::report(audit, false, true), &sections)
 }
 
-/// The steps with a bar for each client, from its first event until it gives up the lock.
+/// The steps of a finding in which lock holders overlap. Each client gets a bar in the diagram,
+/// from its first event until it gives up the lock.
 fn overlap(audit: &Audit, events: &[usize]) -> Vec<Step> {
     let mut steps: Vec<Step> = Vec::new();
     for &index in events {

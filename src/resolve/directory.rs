@@ -1,4 +1,5 @@
-//! Finds the models in a directory, and keeps account of what it skips.
+//! Finds the models in a directory, and records what it skips, so that the command can tell the
+//! user.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -19,7 +20,7 @@ pub(super) struct Listing {
 }
 
 impl Listing {
-    /// Never enters a hidden directory or a symbolic link, so it cannot loop.
+    /// Lists a directory. It never enters a hidden directory or a symbolic link, so it cannot loop.
     pub(super) fn of(directory: &Path, is_recursive: bool) -> Result<Listing, SpecError> {
         let mut listing = Listing::default();
         let entries = sorted_entries(directory).map_err(|error| unreadable(directory, &error))?;
@@ -53,7 +54,8 @@ fn is_among(file: &Path, canonical: &BTreeSet<PathBuf>) -> bool {
     file.canonicalize().is_ok_and(|it| canonical.contains(&it))
 }
 
-/// Whether it has a model that is not among the canonical paths `checked`. If it cannot be read, it may have one.
+/// Whether the directory or a subdirectory has a model that is not among the canonical paths
+/// `checked`. A directory that cannot be read may have such a model, so the result is then true.
 fn has_unchecked_model(directory: &Path, checked: &BTreeSet<PathBuf>) -> bool {
     let Ok(listing) = Listing::of(directory, false) else {
         return true;
@@ -71,7 +73,8 @@ pub(crate) struct Skipped {
 }
 
 impl Skipped {
-    /// Returns the models of a directory, and takes note of the rest.
+    /// Returns the models of a directory, and records the other files and the subdirectories as
+    /// skipped.
     pub(super) fn models_in(
         &mut self,
         directory: &Path,
@@ -84,7 +87,7 @@ impl Skipped {
         };
         let (mut models, mut files) = split(FileKind::of);
         if models.is_empty() {
-            // Only its hidden models can be meant.
+            // If the directory has no visible models, the user can only mean its hidden models.
             (models, files) = split(FileKind::of_content);
         }
         let subdirectories = listing.subdirectories.into_iter().collect();
@@ -130,6 +133,7 @@ impl Skipped {
             .filter(|it| has_unchecked_model(it, &checked))
             .partition(|it| is_entered(it));
         let names = |paths: Vec<&PathBuf>| Vec::from_iter(paths.into_iter().map(shown));
+        // Each note is the text before the list, the items of the list, and the text after it.
         let notes = [
             ("", counts, ", which other commands read"),
             ("the TOML files of other tools: ", unrelated, ""),

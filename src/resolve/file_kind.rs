@@ -1,4 +1,13 @@
-//! Tells the kinds of file that Fencepost reads apart. In doubt a TOML file is a model, so a broken one is reported and kept.
+//! Recognises the kind of a file from its content. The kind decides whether `check` treats a file
+//! in a directory as a model, and whether an output may replace the file.
+//!
+//! In case of doubt, a TOML file counts as a model, so that a broken model is reported as an error
+//! and is not overwritten.
+//!
+//! The other kinds are the inputs of other commands. `run` reads a *schedule*. `test` reads
+//! an *application file*, a *server file*, and an *expectations file* with the findings that it
+//! accepts. `audit` reads a log or a *history* of calls, and a *log profile* with patterns for
+//! free-text logs.
 
 use std::fs::File;
 use std::io::BufReader;
@@ -36,7 +45,7 @@ pub(crate) const TEST_HISTORY: FileKind = FileKind::Other("history that `test` h
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum FileKind {
     Model,
-    /// The input of another command, with its noun.
+    /// The input of another command, with the noun that messages use for it.
     Other(&'static str),
     /// The file of another tool.
     Unrelated,
@@ -52,7 +61,7 @@ impl FileKind {
         }
     }
 
-    /// For a `.toml` file.
+    /// The kind of a `.toml` file, whether or not it is hidden.
     pub(crate) fn of_content(path: &Path) -> FileKind {
         // Reading a pipe would drain it.
         let text = path.is_file().then(|| read::long_text(path, "the file"));
@@ -64,8 +73,9 @@ impl FileKind {
         }
     }
 
-    /// For a file with any name. `None` if it is missing, empty or a pipe, or if Fencepost reads no such file.
-    /// A log counts if the built-in profiles or the `dialect` can read it.
+    /// The kind of a file with any name. Returns `None` if the file is missing, empty or a pipe, or
+    /// if it is not a kind of file that Fencepost reads. A log counts if the built-in profiles or
+    /// the `dialect` (the options of `audit`) can read it.
     pub(crate) fn of_existing(path: &Path, dialect: Option<&Dialect>) -> Option<FileKind> {
         (path.metadata().ok()).filter(|file| file.is_file() && file.len() > 0)?;
         if has_extension(path, "lock") {
@@ -84,9 +94,10 @@ impl FileKind {
         }
     }
 
+    /// The kind of a log or a history. Returns `None` for any other file.
     fn of_events(path: &Path, dialect: Option<&Dialect>) -> Option<FileKind> {
         let open = || File::open(path).map(BufReader::new).ok();
-        // `audit` would read the events that a report quotes.
+        // A report is not a log, although `audit` could read the events that the report quotes.
         if is_report(path) {
             return None;
         }
@@ -110,13 +121,16 @@ impl FileKind {
         }
     }
 
+    /// Classifies a TOML document by its keys. The first test that matches decides.
     fn of_document(root: &Node) -> FileKind {
         let entries = root.entries();
+        // Letter case and a plural `s` are ignored, so that a misspelled model is still a model.
         let is_among = |entry: &Entry, keys: &[&str]| {
             keys.contains(&entry.key.to_lowercase().trim_end_matches('s'))
         };
         let has_any = |keys: &[&str]| entries.iter().any(|it| is_among(it, keys));
-        // A log profile has patterns under `lock`.
+        // The value must be a table, because a log profile also has a key `lock`, with patterns as
+        // its value.
         let has_table = |keys: &[&str]| {
             entries
                 .iter()
@@ -155,7 +169,8 @@ impl FileKind {
     }
 }
 
-/// Whether `test --history` has written every event. The history of a real system cannot be recorded again.
+/// Whether `test --history` has written every event. This matters because such a history can be
+/// recorded again, whereas the history of a real system cannot.
 fn is_test_history(file: BufReader<File>) -> bool {
     let mut events = serde_json::Deserializer::from_reader(file).into_iter::<serde_json::Value>();
     events.all(|event| event.is_ok_and(|event| event["fencepost"] == "test"))
@@ -168,7 +183,8 @@ pub(crate) fn has_extension(path: &Path, extension: &str) -> bool {
     (names.filter_map(Path::extension)).any(|own| own.eq_ignore_ascii_case(extension))
 }
 
-/// Whether it has nothing but lists, after the header or a `format`. Its errors are for `test` to report.
+/// Whether the document looks like an expectations file, even if it is not valid: it has only
+/// lists, after the header or a `format`. `test` reports any errors in it.
 fn resembles_expectations(root: &Node) -> bool {
     let (format, others): (Vec<_>, Vec<_>) =
         root.entries().iter().partition(|it| it.key == "format");
@@ -182,7 +198,7 @@ pub(super) fn is_hidden(path: &Path) -> bool {
     name.as_encoded_bytes().starts_with(b".")
 }
 
-/// Whether it is a table or a list of them.
+/// Whether the value is a table, or a list that contains a table.
 fn is_table(node: &Node) -> bool {
     node.table().is_some() || node.list().is_some_and(|it| it.iter().any(is_table))
 }

@@ -46,7 +46,8 @@ impl Input {
     }
 }
 
-/// The models that an argument names, or one error. A file that is named itself is always taken for a model.
+/// The models that an argument names, or one error. A file that the argument names directly is
+/// always treated as a model, whatever it contains.
 pub(crate) fn inputs(
     argument: &str,
     is_recursive: bool,
