@@ -79,7 +79,7 @@ local function first_model(model)
   go_to([[unless \zsowner]])
   assert(ask("hover").contents.value:find("owner: grant +# der Träger 🔒"))
   go_to([[^ *\zshold]])
-  assert(ask("hover").contents.value:find("acts as holder"))
+  assert(ask("hover").contents.value:find("believes that it holds the lock"))
 
   go_to([[store\.\zswrite]])
   equal(vim.tbl_map(function(it)

@@ -129,7 +129,7 @@ pageTest("errors are worded for the editor", async (page) => {
     ["", /there is no job to check yet.*such as `on request:/s],
     ["# nothing yet", /there is no job to check yet/],
     [`${MINE}; on request: call sms`, /start each job on a new line/],
-    ["on request: lock with ttl; write row", /choose a lock in the menu Lock/],
+    ["on request: lock with ttl; write row", /choose a lock in the Lock menu/],
   ]) {
     await typeJobs(page, typed);
     await shows(page, "#job-errors", message);

@@ -176,7 +176,7 @@ fn an_invalid_acceptance_is_an_error() {
         ("[{ properties = ['lost-update'] }]", "when"),
         (
             "[{ properties = ['lost-update'], when = { fence = 'on' } }]",
-            "no key `fence`",
+            "does not have a key `fence`",
         ),
     ] {
         let output = check_text(&format!("accept = {value}\n{text}"), &[]);
@@ -193,7 +193,7 @@ fn an_idle_leader_behind_a_fence_passes() {
     shows(
         &check_text(&leased, &by_name),
         1,
-        &["once a lease has passed"],
+        &["if no renewal has been confirmed"],
     );
 
     for rule in ["off", "writes"] {

@@ -86,7 +86,7 @@ fn what_needs_a_client_is_an_error_without_one() {
     shows(
         &run("margin mcs-lock pause --variant as-published"),
         2,
-        &["only clients pause"],
+        &["only clients can pause"],
     );
     assert_check(&with_code("when n is 0\n  n = 1", ""), 2, &["`client`"]);
 }
@@ -97,10 +97,10 @@ fn a_wrong_action_or_quantifier_gets_one_error() {
         (
             "action go when n is 0 within 2\n  n = 1",
             "",
-            "has no deadline",
+            "cannot have a deadline",
         ),
         ("action when n is 0\n  n = 1", "", "the name of the action"),
-        ("action go(k: 0..1)\n  n = k", "", "takes no arguments"),
+        ("action go(k: 0..1)\n  n = k", "", "cannot have arguments"),
         (
             "action go\n  n = 1\naction go\n  n = 0",
             "",
@@ -111,7 +111,7 @@ fn a_wrong_action_or_quantifier_gets_one_error() {
         (
             TOGGLE,
             "[client.c]\ncode = \"action go\\n  stop\"",
-            "belongs to a service",
+            "can only be declared in a service",
         ),
         (
             "action go\n  n = count k in 0..1: k is (any j in 0..1)",
@@ -184,7 +184,7 @@ fn a_cause_names_the_action_that_need_not_happen() {
     shows(
         &output,
         1,
-        &["no fault", "The action `collect`", "need never happen"],
+        &["no fault", "The action `collect`", "is optional, and never happens"],
     );
 }
 

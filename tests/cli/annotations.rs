@@ -109,7 +109,7 @@ fn a_request_that_waits_at_the_server_without_a_want_leaves_progress_unknown() {
 
 #[test]
 fn a_write_before_hold_states_the_rule_for_writes_under_no_grant() {
-    let rule = "is an unlocked write but never a stale one";
+    let rule = "counts as an unlocked write, but never as a stale write";
     let check = |model: &str| unwrapped(&check_text(model, &["--verbose"]));
     assert!(!check(LEADER).1.contains(rule));
     let (_, text) = check(&LEADER.replace("acquire: want", "early: store.write\nacquire: want"));

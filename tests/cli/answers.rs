@@ -197,7 +197,7 @@ fn the_legend_of_a_bounded_proof_claims_no_more() {
     shows(
         &output,
         0,
-        &["are proved for every execution within the bounds"],
+        &["are proved only within the listed bounds"],
     );
 }
 

@@ -51,7 +51,7 @@ fn bad_numbers_and_unlike_clients_are_errors() {
             "check --set client.A.rounds=1 --clients 3",
             "the clients are not identical",
         ),
-        ("explore --clients any", "only `check` takes any number"),
+        ("explore --clients any", "only `check` accepts `any` as the number"),
     ] {
         let (code, text) = run(line);
         assert!(code == 2 && text.contains(message), "{line}: {text}");
@@ -138,7 +138,7 @@ fn a_proof_is_not_vacuous_if_more_clients_reach_its_subject() {
 fn unlike_clients_are_unknown_at_their_line() {
     let (code, text) = run("check --set client.A.rounds=1 --clients any --property grant-overlap");
     assert_eq!(code, 3, "{text}");
-    assert!(text.contains("no violation with 2 clients; the proof for any number does not cover clients that are not identical ("), "{text}");
+    assert!(text.contains("no violation with 2 clients; the proof for any number of clients does not cover clients that are not identical ("), "{text}");
 }
 
 #[test]

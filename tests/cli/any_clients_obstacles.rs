@@ -41,7 +41,7 @@ fn a_correct_lock_without_a_proof_for_any_number_is_unknown() {
         (
             model("cli/models/any-searched-queue"),
             "grant-overlap",
-            "for ever within one tick",
+            "forever within one tick",
             "up to 5",
         ),
         (
@@ -145,7 +145,7 @@ fn time_that_stops_only_with_three_clients_prevents_a_proof_for_any_number() {
     let clients = |count| ["--property", "double-grant", "--clients", count];
     assert_report(&model, &clients("2"), 0, "double-grant never");
     assert_report(&model, &clients("3"), 2, "no time can pass");
-    assert_report(&model, &clients("any"), 3, "may repeat for ever");
+    assert_report(&model, &clients("any"), 3, "may repeat forever");
 }
 
 #[test]
@@ -165,5 +165,5 @@ fn a_rule_that_empties_a_queue_lets_time_pass_for_any_number() {
     let options = ["--clients", "any", "--property", "grant-overlap"];
     assert_report(&model, &options, 0, "grant-overlap never");
     let endless = model.replace("remove first of line from line", "joined = 3");
-    assert_report(&endless, &options, 3, "may repeat for ever");
+    assert_report(&endless, &options, 3, "may repeat forever");
 }

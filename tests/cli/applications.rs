@@ -17,7 +17,7 @@ fn the_options_of_workers_are_refused_for_an_application() {
         ("job.toml --lease 5s", "that is only for workers"),
         ("job.toml -- worker", "cannot be used with"),
         ("job.toml --kinds isolate", "only for workers"),
-        ("job.toml --schedule short,short", "is one of workers"),
+        ("job.toml --schedule short,short", "is for workers"),
         (
             "job.toml --save-expect job.toml",
             "would overwrite an application file",

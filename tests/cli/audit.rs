@@ -179,7 +179,7 @@ fn the_manual_maps_a_log_with_its_own_names() {
     let text = stdout(&output) + &stderr(&output);
     assert!(text.contains("FAILED (violated: grant-overlap)"), "{text}");
     assert!(
-        text.contains("3 events, 2 grants") && text.contains("other things: 1,"),
+        text.contains("3 events, 2 grants") && text.contains("as lock events: 1,"),
         "{text}"
     );
 }
@@ -310,7 +310,7 @@ fn input_that_never_ends_is_unknown_after_the_timeout() {
     let _open = child.stdin.take();
     let output = child.wait_with_output().unwrap();
     assert_eq!(output.status.code(), Some(3));
-    assert!(stderr(&output).starts_with("UNKNOWN The time ran out"));
+    assert!(stderr(&output).starts_with("UNKNOWN The time limit was reached"));
     assert!(stderr(&output).trim_end().ends_with(" audit -"));
 }
 
@@ -347,7 +347,7 @@ fn an_unknown_election_names_the_options_that_decide_it() {
             "may both believe",
         ),
         (&format!("{zones} {restart}"), 0, "loading.the.config"),
-        ("--time-zone=c.log=UTC", 2, "c.log, which is not audited"),
+        ("--time-zone=c.log=UTC", 2, "c.log, which is not one of the files to audit"),
         ("--time-zone=UTC --time-zone=+01:00", 2, "given twice"),
         ("--restart=(", 2, "unclosed group"),
     ] {

@@ -379,7 +379,7 @@ fn an_invalid_parameter_override_is_an_error() {
         (
             "tll=4",
             &[
-                "no key `tll`",
+                "does not have a key `tll`",
                 "`ttl`, `script`",
                 "did you mean `ttl`?",
                 "--set:1:1",
@@ -388,7 +388,7 @@ fn an_invalid_parameter_override_is_an_error() {
         ("ttl=no", &["`ttl` must be a whole number", "--set:1:5"]),
         (
             "ttl=99999",
-            &["99999 is too large", "numbers go from", "get-then-del.toml"],
+            &["99999 is too large", "a number must be between", "get-then-del.toml"],
         ),
         (
             "script=3",
@@ -574,7 +574,7 @@ fn an_invalid_export_is_an_error_and_writes_nothing() {
                 "--property",
                 "false-rejection",
             ],
-            &["false-rejection", "refuses nothing", "omit it"],
+            &["false-rejection", "never rejects a request", "omit it"],
         ),
         (&["study-gide"], &["did you mean `study-guide`?"]),
         (

@@ -5,7 +5,7 @@ use crate::process::{check_text, directory_with, run_in, shows, stdout};
 
 const FAILED: &str = "FAILED (violated: unlocked-write)";
 const BOTH_FAILED: &str = "FAILED (violated: belief-overlap, unlocked-write)";
-const NO_GRANT: &str = "The store accepts a blind write without a grant";
+const NO_GRANT: &str = "The store accepts a blind write (a write that does not depend on a read) from a client without the lock";
 const FENCED: &str = "name = 'fenced'\n[service.lock]\nuse = 'library/lock'\nttl = 3\n\
         [service.db]\ncode = '''\nstate\n  value: data\n  seen: counter\noperation put(token: counter)\n  \
         refuse if token < seen\n  seen = token\n  write value blind\n'''\n\
@@ -177,7 +177,7 @@ fn failing_open_counts_after_an_initialisation_and_without_a_hold() {
         );
     for (text, reason) in [
         (initialising, NO_GRANT),
-        (after_drop, "no two holders write"),
+        (after_drop, "no two holders in this model write"),
         (without_hold, NO_GRANT),
     ] {
         for engine in ["fast", "plain"] {

@@ -26,8 +26,8 @@ fn a_sum_that_lets_a_client_hold_is_named() {
         "votes-added-up",
         "lost-update",
         "45 | votes = votes + n",
-        "A's `acquire` on server 3 is lost at tick 1. B sets `votes` to 2 at tick 2 (line 45). B acts as holder at \
-         tick 3 with 1 of 3 leases, after `if votes >= 2` (line 46). B reads at tick 3, misses A's write at tick \
+        "A's `acquire` on server 3 is lost at tick 1. B sets `votes` to 2 at tick 2 (line 45). B wrongly believes at \
+         tick 3 that it holds the lock with 1 of 3 leases, after `if votes >= 2` (line 46). B reads at tick 3, does not see A's write at tick \
          3, and overwrites it.",
     );
 }
@@ -39,7 +39,7 @@ fn a_call_that_blocks_the_watchdog_is_named() {
         "lost-update",
         "60 | renew: if not lock.renew within 60s",
         "A's `renew` is lost at 10.02 s. A's watchdog waits at `if not lock.renew within 60s` (line 60) from 10.012 \
-         s on. A's lease expires at 30.01 s. A's `update` is executed without a check. A reads at 22 ms, misses \
+         s on. A's lease expires at 30.01 s. A's `update` is executed without a check. A reads at 22 ms, does not see \
          B's write at 40.1 s, and overwrites it.",
     );
 }
@@ -52,7 +52,7 @@ fn a_write_that_lowers_the_fence_is_named() {
         "29 | epoch = token",
         "A pauses before open from tick 1 to 7. A's lease expires at tick 6. A's `attach` sets `epoch` to 1 at \
          tick 7 (line 29). A's `put` passes `refuse if token < epoch` (line 36) with token = 1, epoch = 1. B reads \
-         at tick 8, misses A's write at tick 9, and overwrites it.",
+         at tick 8, does not see A's write at tick 9, and overwrites it.",
     );
 }
 
@@ -62,7 +62,7 @@ fn a_job_that_takes_the_next_token_is_named() {
         "job-outlives-its-term",
         "stale-overwrite",
         "57 | resign: drop",
-        "A pauses from tick 1 to 5. A's lease expires at tick 4. A stops acting as holder at tick 6 (line 57), but \
+        "A pauses from tick 1 to 5. A's lease expires at tick 4. A gives up the lock at tick 6 (line 57), but \
          its compactor keeps working. B pauses from tick 6 on. A's elector sets `term` to 3 at tick 8 (line 49). A's \
          write at tick 8, under an older lease, overwrites B's write.",
     );
@@ -74,7 +74,7 @@ fn a_rule_that_does_not_run_is_named() {
         "dead-waiter",
         "stuck-lock",
         "24 | rule sweep for any c in line, when heard[c] is over and owner is not nobody",
-        "B crashes at tick 0. A repeats `poll`, which is refused after `refuse unless owner is nobody and first …` \
+        "B crashes at tick 0. A repeats `poll`, which is rejected after `refuse unless owner is nobody and first …` \
          (line 16) with line = [B, A], owner = nobody. The rule `sweep` (line 24) does not run. From tick 3 on, A \
          wants the lock, but nobody gets it again.",
     );
@@ -87,7 +87,7 @@ fn a_thread_that_stops_the_heartbeat_is_named() {
         "lost-update",
         "52 | stop heart",
         "A's main stops `heart` at 6 ms (line 52). A's job waits at `wait 1s..25s` (line 64) from 5 ms to 11.03 s. A's \
-         lease expires at 10 s. A's `put` is executed without a check. A reads at 5 ms, misses B's write at 11.02 s, \
+         lease expires at 10 s. A's `put` is executed without a check. A reads at 5 ms, does not see B's write at 11.02 s, \
          and overwrites it.",
     );
 }
@@ -98,9 +98,9 @@ fn a_notice_that_is_taken_for_a_grant_is_named() {
         "wake-up-as-grant",
         "belief-overlap",
         "46 | if not woken",
-        "C's `children` is refused at tick 2 (line 44). B's `delete` wakes C with the notice `deleted` (line 35). \
-         C acts as holder at tick 6 without a grant, after `if not woken` (line 46). Now 2 clients act as holder \
-         of the lock: A since tick 2 and C since tick 6.",
+        "C's `children` is rejected at tick 2 (line 44). B's `delete` wakes C with the notification `deleted` (line 35). \
+         C wrongly believes at tick 6 that it holds the lock, after `if not woken` (line 46). Now 2 clients believe that they hold \
+         the lock: A since tick 2 and C since tick 6.",
     );
 }
 
@@ -118,7 +118,7 @@ fn a_writer_without_a_grant_is_named() {
         shows(
             &output,
             1,
-            &["`acquire` is refused at", "writes without a grant."],
+            &["`acquire` is rejected at", "writes without holding the lock."],
         );
     }
 }
@@ -127,7 +127,7 @@ fn a_writer_without_a_grant_is_named() {
 fn a_value_whose_lock_nobody_takes_is_named() {
     let parts = [
         "FAILED The data is not safe: lost updates can happen.",
-        "Cause A and B write db.balance[3] without a grant of redis.lock[3]. B reads db.balance[3] at tick 1,",
+        "Cause A and B write db.balance[3] without holding the lock redis.lock[3]. B reads db.balance[3] at tick 1,",
         "Write a value only after its lock has been granted.",
     ];
     shows(&check_text(&named("transfer"), &[]), 1, &parts);
@@ -218,7 +218,7 @@ fn the_call_that_blocks_a_polling_loop_is_named() {
         (&takeover, "insert"),
         (&read_only, "is-free"),
     ] {
-        let cause = format!("repeats `{call}`, which is refused");
+        let cause = format!("repeats `{call}`, which is rejected");
         shows(
             &check_text(model, &["--property", "stuck-lock"]),
             1,

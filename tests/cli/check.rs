@@ -152,7 +152,7 @@ fn a_state_limit_of_zero_is_rejected() {
     assert_eq!(output.status.code(), Some(2));
     let error = String::from_utf8_lossy(&output.stderr);
     assert!(
-        error.contains("at least 1; leave it out for no limit"),
+        error.contains("at least 1; to have no limit, leave the option out"),
         "{error}"
     );
 }
@@ -268,7 +268,7 @@ fn invalid_arguments_give_one_error_with_the_allowed_values() {
         ),
         (
             &["check", "--fencing", "off", "--property", "false-rejection"],
-            &["false-rejection", "refuses nothing"],
+            &["false-rejection", "never rejects a request"],
         ),
     ];
     for (arguments, fragments) in cases {

@@ -63,7 +63,7 @@ fn each_model_that_does_not_load_has_an_annotation_and_a_case() {
     );
     let expected = [
         ["locks/a", "load", "unknown key `tll` in `service.lock`"],
-        ["locks/c", "load", "this is not TOML"],
+        ["locks/c", "load", "this is not valid TOML"],
     ];
     assert_eq!(cases(&directory), expected);
     for [.., message] in expected {
@@ -122,7 +122,7 @@ fn a_timeout_is_validated_and_stops_the_search() {
         assert_eq!(stderr(&with(limit)), "", "{limit}");
     }
     for (limit, cause) in [
-        ("0s", "has to be positive"),
+        ("0s", "must be positive"),
         ("1.5", "needs a unit"),
         ("5x", "unknown unit `x`"),
         ("-1", "cannot be negative"),

@@ -121,7 +121,7 @@ fn the_sentence_names_the_outcome_that_a_fix_changes() {
         // The fix has one step less before the pause.
         (
             "study-guide --variant ask",
-            "A's write at tick 13 is refused: its token is 1, and the store has seen 2.",
+            "A's write at tick 13 is rejected: its token is 1, and the store has seen 2.",
         ),
     ] {
         let sentence = replay_of(&format!("check {configuration}"));
@@ -136,7 +136,7 @@ fn a_further_step_is_no_difference() {
     let model = model.replacen("\n    if changed", "\n           if changed", 1);
     let same = replay(&model, "--variant unfenced --compare other");
     assert!(
-        same.contains("to its end with the same outcomes, and stale-overwrite is still violated."),
+        same.contains("can still happen with the same outcomes, and stale-overwrite is still violated."),
         "{same}"
     );
 }
@@ -172,17 +172,17 @@ fn an_outcome_that_differs_only_by_a_delay_is_not_named() {
         RACING_UPDATE,
         "--variant bug --compare fix --set time.step=10ms",
     );
-    assert!(timed.contains("(`put`) at 15 ms is refused"), "{timed}");
+    assert!(timed.contains("(`put`) at 15 ms is rejected"), "{timed}");
 }
 
 #[test]
 fn a_refusal_in_the_replay_is_no_proof() {
     let sentence = replay_of("check --variant unfenced --compare ask");
-    assert!(sentence.contains("is refused"), "{sentence}");
+    assert!(sentence.contains("is rejected"), "{sentence}");
     assert!(!sentence.contains("proves"), "{sentence}");
     let stopped = replay_of("check --variant unfenced --compare fenced-reads --max-states 3500");
     assert!(
-        stopped.contains("is refused: its token is 1, and the store has seen 2. A search could not decide stale-overwrite"),
+        stopped.contains("is rejected: its token is 1, and the store has seen 2. A search could not decide stale-overwrite"),
         "{stopped}"
     );
 }
@@ -216,7 +216,7 @@ fn a_timed_schedule_keeps_its_times() {
     let longer = replay(TIMED, &format!("{options} long"));
     assert!(
         longer
-            .contains("A's lease has not ended at 90 s, where the schedule stops. A search proves"),
+            .contains("A's lease has not ended at 90 s, where the replay stops. A search proves"),
         "{longer}"
     );
     let same = replay(TIMED, &format!("{options} patient"));
@@ -237,7 +237,7 @@ fn a_fault_that_the_variant_lacks_is_the_obstacle() {
 fn the_options_apply_to_both_sides() {
     let sentence = replay_of("check --variant unfenced --set lock.ttl=4 --compare fenced-reads");
     assert!(
-        sentence.contains("A's write at tick 6 is refused"),
+        sentence.contains("A's write at tick 6 is rejected"),
         "{sentence}"
     );
 }
@@ -265,8 +265,8 @@ fn a_comparison_that_cannot_work_is_an_error_with_a_way_out() {
             "its variants are `unfenced`",
         ),
         ("explore --compare nope", "its variants are `unfenced`"),
-        ("check --compare ask", "with --variant"),
-        ("check --fencing off --compare ask", "apply to both sides"),
+        ("check --compare ask", "use --variant"),
+        ("check --fencing off --compare ask", "apply to both configurations"),
         ("check redlock no-expiry --compare fenced", "name one file"),
         (
             "check redlock --variant fenced --compare defaults",

@@ -78,8 +78,8 @@ const BUGS: [(&str, &str, &str, &[&str]); 39] = [
     ("free-by-anothers-clock", "as-reported", "double-grant", &["lock-until = now + 4", "acquires via lock (told = now + 4)"]),
     ("get-then-del", "two-commands", "foreign-release", &["calls get releases via del", "returns seen = A"]),
     ("granted-after-its-lease-ended", "as-reported", "lost-update", &["runs revoke-lease (c = B)", "B's lock: succeeds without a change"]),
-    ("handed-out-past-its-validity", "as-reported", "belief-overlap", &["A's lease expires", "acts as holder"]),
-    ("heartbeat-revives-a-released-lock", "as-reported", "belief-overlap", &["finds released = no", "heart: calls heartbeat (old = A's id 1, new = A's id 2); acts as holder"]),
+    ("handed-out-past-its-validity", "as-reported", "belief-overlap", &["A's lease expires", "believes it holds the lock"]),
+    ("heartbeat-revives-a-released-lock", "as-reported", "belief-overlap", &["finds released = no", "heart: calls heartbeat (old = A's id 1, new = A's id 2); believes it holds the lock"]),
     ("leader-quits-in-an-outage", "as-reported", "leader-stays", &["fault: blackout", "calls put (seen = 1): refused", "reaches quit"]),
     ("lease-judged-by-anothers-length", "as-reported", "double-grant", &["unchanged = 2 ticks left", "written = 6"]),
     ("lease-shorter-than-the-work", "as-reported", "work-done", &["A's lease expires", "via complete: refused"]),
@@ -95,7 +95,7 @@ const BUGS: [(&str, &str, &str, &[&str]); 39] = [
     ("semaphore-refilled", "reported", "double-grant", &["calls try-set-permits", "free = 0 free = 2"]),
     ("setnx-then-expire", "as-reported", "stuck-lock", &["acquires via setnx pauses before expire"]),
     ("stale-lock-removed-by-two", "as-reported", "lost-update", &["calls look releases via remove-stale"]),
-    ("success-before-the-record", "as-reported", "lost-update", &["calls get; acts as holder calls put (seen = 2): refused"]),
+    ("success-before-the-record", "as-reported", "lost-update", &["calls get; believes it holds the lock calls put (seen = 2): refused"]),
     ("tested-by-taking", "as-reported", "stuck-lock", &["acquires cache.overlap via take", "asks cache.overlap via take, denied"]),
     ("token-fetched-before-the-write", "as-reported", "lost-update", &["calls look writes 'A' (token = 2)"]),
     ("token-that-never-rises", "as-reported", "lost-update", &["A [0, 4), token 0", "B [4, 8), token 0"]),
@@ -240,7 +240,7 @@ fn a_wait_that_is_too_long_and_a_timer_that_is_too_short_are_named() {
         "short-lock-delay",
         &["delay = 2 s left"],
         &[
-            "the notice `lost` (line 18)",
+            "the notification `lost` (line 18)",
             "`refuse if delay is running`",
         ],
     );
@@ -272,7 +272,7 @@ fn the_report_on_etcd_states_its_cause_within_80_lines() {
 
 #[test]
 fn the_cause_quotes_the_statement_that_is_the_bug() {
-    assert_shown("marked-after-release", &[], &["A has yet to run `db.mark`"]);
+    assert_shown("marked-after-release", &[], &["A still has to run `db.mark`"]);
     assert_shown(
         "half-a-quorum",
         &[],
@@ -281,7 +281,7 @@ fn the_cause_quotes_the_statement_that_is_the_bug() {
     assert_shown(
         "refusal-extends-lease",
         &[],
-        &["is refused but sets life = 4 ticks left"],
+        &["is rejected but sets life = 4 ticks left"],
     );
 }
 
@@ -302,9 +302,9 @@ fn a_step_is_at_the_last_label_that_it_enters() {
     let (text, table) = counterexample(&["tests/cli/models/timed-out.toml"]);
     assert_rows(
         &table,
-        &["is at timed-out; stops", "<-- violates no-timeout"],
+        &["is at step timed-out; stops", "<-- violates no-timeout"],
     );
-    assert!(!text.contains("is at acquire"), "{text}");
+    assert!(!text.contains("is at step acquire"), "{text}");
 }
 
 #[test]

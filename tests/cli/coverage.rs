@@ -117,7 +117,7 @@ fn expected() -> Vec<String> {
     };
     vec![
         format!(
-            "shut.toml:{}: `if owner is caller` always goes the same way",
+            "shut.toml:{}: `if owner is caller` always takes the same branch",
             line("if owner is caller")
         ),
         format!(
@@ -129,7 +129,7 @@ fn expected() -> Vec<String> {
             line("operation steal") + 1
         ),
         format!(
-            "shut.toml:{}: `refuse unless open` always goes the same way",
+            "shut.toml:{}: `refuse unless open` always takes the same branch",
             line("refuse unless open")
         ),
         format!(
@@ -137,7 +137,7 @@ fn expected() -> Vec<String> {
             line("write value")
         ),
         format!(
-            "shut.toml:{}: `save:    if store.write` always goes the same way",
+            "shut.toml:{}: `save:    if store.write` always takes the same branch",
             line("save:    if store.write")
         ),
         format!(
@@ -288,7 +288,7 @@ fn a_procedure_is_covered_if_one_call_site_reaches_it() {
         .replace("load:    store.read", "load:    look")
         .replace("again: store.write", "again: look");
     let text = check(&model, &["--verbose"]);
-    assert!(text.contains("`save:    if store.write` always goes the same way"));
+    assert!(text.contains("`save:    if store.write` always takes the same branch"));
     assert!(!text.contains("`store.read` is never reached"), "{text}");
 }
 

@@ -3,7 +3,7 @@
 use super::fixtures::named;
 use crate::process::{check_text, field, run, shows};
 
-const ONE_ORDER: &str = "(not checked): Let all clients take their locks in one order";
+const ONE_ORDER: &str = "(not checked): Make all clients take their locks in the same order";
 const OPPOSITE: &str = r#"{ name = "A", from = 1, to = 2 }, { name = "B", from = 2, to = 1 }"#;
 const CYCLE: &str = "A holds redis.lock[1] and waits for redis.lock[2]; \
                      B holds redis.lock[2] and waits for redis.lock[1]: a deadlock";
@@ -33,7 +33,7 @@ fn assert_deadlock(model: &str, property: &str, cycle: &str) -> String {
 fn assert_no_deadlock(model: &str, property: &str) -> String {
     let report = shows(&check_text(model, &["--property", property]), 1, &["Cause"]);
     assert!(
-        !report.contains("deadlock") && !report.contains("one order"),
+        !report.contains("deadlock") && !report.contains("the same order"),
         "{report}"
     );
     report
@@ -97,5 +97,5 @@ fn clients_that_give_up_their_first_lock_are_in_no_deadlock() {
 fn no_order_helps_two_readers_that_upgrade() {
     let output = run("check docs/examples/upgrade.toml --variant default --property stuck-lock");
     let report = shows(&output, 1, &[": a deadlock."]);
-    assert!(!report.contains("usual repair"), "{report}");
+    assert!(!report.contains("usual fix"), "{report}");
 }

@@ -54,7 +54,7 @@ fn invalid_drifts_name_the_cause() {
         shows(
             &format!("check {DRIFT} --set drift={drift}"),
             2,
-            &["below 100%"],
+            &["less than 100%"],
         );
     }
     let line = format!("check {DRIFT} --set drift=100%");
@@ -86,7 +86,7 @@ fn margin_and_sweep_vary_the_drift() {
     shows(
         &format!("margin {DRIFT} drift"),
         0,
-        &[summary, "Monotone by construction"],
+        &[summary, "A larger value only adds executions"],
     );
     let report = json(&format!("margin {DRIFT} drift --resolution 0.1% --to 2%"));
     assert_eq!(report["unit"], "ppm");
@@ -108,7 +108,7 @@ fn margin_varies_the_offset() {
     shows(
         &format!("margin {model} offset --resolution 100ms --to 30s"),
         0,
-        &[summary, "Monotone by construction"],
+        &[summary, "A larger value only adds executions"],
     );
     shows(
         &format!("sweep offset=24s..25s {model}"),
@@ -174,7 +174,7 @@ fn every_form_of_backoff_waits_equally_long() {
     shows(
         "check tests/timed/backoff.toml --set least=17",
         2,
-        &["at most the cap"],
+        &["must not be longer than the maximum"],
     );
 }
 
@@ -201,13 +201,13 @@ fn a_gap_is_refused_where_it_has_no_exact_meaning() {
     shows(
         "check --set adversary.pauses={count=2,length=3,gap=5}",
         2,
-        &["not supported in ticks"],
+        &["needs a model with real durations"],
     );
     let rules = "[{count=2,length='1s',gap='5s'},{count=1,length='2s',of='A'}]";
     shows(
         &format!("check {GAP} --set adversary.pauses={rules}"),
         2,
-        &["give each client one rule"],
+        &["only one pause rule apply to each client"],
     );
 }
 
@@ -295,7 +295,7 @@ fn a_number_beside_a_duration_is_an_omission() {
         check(
             time,
             3,
-            &["`2` has no unit", "it counts steps, and means 20 ms"],
+            &["`2` has no unit", "this number counts steps, so it means 20 ms"],
         );
     }
     for time in ["limit * 2", "d / 2", "limit + 0", "limit * (1 + 2)"] {

@@ -18,13 +18,13 @@ fn a_finding_that_may_be_intended_does_not_pass() {
         (
             "nested-hold",
             1,
-            "only acquires the lock again, add `under`",
+            "only acquires the same lock again, add `under`",
         ),
         ("two-threads-hold", 1, "belief-overlap violated"),
-        ("delegated-write", 1, "this `under` begins no work"),
-        ("first-one-out-unlocks", 1, "is still at work"),
+        ("delegated-write", 1, "this `under` does not start any work under the lock"),
+        ("first-one-out-unlocks", 1, "is still working"),
         ("section-skips-its-wait", 3, "at `hold` (model.toml:"),
-        ("nested-without-end", 3, "keeps nesting holds in a loop"),
+        ("nested-without-end", 3, "runs `hold` again and again in a loop"),
     ] {
         let model = model(&format!("soundness/{name}"));
         assert_report(&model, &[], code, phrase);
@@ -33,7 +33,7 @@ fn a_finding_that_may_be_intended_does_not_pass() {
         model("soundness/two-threads-hold"),
         ["--property=belief-overlap"],
     );
-    assert_report(&shared, &options, 1, "add `under` where a thread joins it");
+    assert_report(&shared, &options, 1, "add `under` where a thread starts to use it");
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn the_report_says_what_to_write() {
             "last-one-out-unlocks",
             "double-grant",
             1,
-            "add `under` where a thread joins it",
+            "add `under` where a thread starts to use it",
         ),
         (
             "nothing-left-to-do",
@@ -117,7 +117,7 @@ fn holding_only_after_a_refusal_makes_a_proof_vacuous() {
         &inverted,
         &[],
         3,
-        "no client ever has a quorum when it says `hold`",
+        "no client ever has a quorum when it runs `hold`",
     );
 }
 
@@ -227,7 +227,7 @@ fn the_report_follows_the_read_that_a_write_has_used() {
     let delayed = text.replacen("[[variant]]", "[network]\ndelay = 1\n[[variant]]", 1);
     for text in [&text, &renamed, &delayed] {
         let output = check_text(text, &["--variant", "bug"]);
-        shows(&output, 1, &["reads the copy for its write (line 35)"]);
+        shows(&output, 1, &["reads the value for its write (line 35)"]);
         let report = stdout(&output);
         assert!(
             !report.contains("writes 'AB'") && !report.contains("writes 'BA'"),

@@ -256,11 +256,11 @@ fn a_candidate_beyond_the_limits_is_only_a_command_to_try() {
     // The check takes 3,179 states, and the candidate 2,289.
     let [one, four] = [1, 4].map(|threads| {
         let command = format!("check --fencing off --max-states 4000 --threads {threads}");
-        let text = shows(&run(&command), 1, &["Not checked within the limits"]);
+        let text = shows(&run(&command), 1, &["A limit stopped the check of whether"]);
         text.rsplit("\n\n").next().unwrap().to_owned()
     });
     assert_eq!(one, four);
-    assert!(one.contains("None found: the search for one did not finish."));
+    assert!(one.contains("None found: the search for a fix did not finish."));
     assert!(one.contains("Next    fencepost check --fencing reads\n"));
 }
 
@@ -364,7 +364,7 @@ fn assert_repaired(configuration: &str, options: &str) {
     let command = format!("check {configuration}");
     let text = shows(&run(&command), 1, &[&format!("`{options}` (checked)")]);
     assert!(
-        field(&text, "Replay").unwrap().contains("refused"),
+        field(&text, "Replay").unwrap().contains("rejected"),
         "{text}"
     );
     shows(&run(&format!("{command} {options}")), 0, &["PASSED"]);
@@ -416,7 +416,7 @@ fn an_accepted_price_needs_no_fix_and_stays_accepted_in_the_explorer() {
     let text = shows(
         &output,
         0,
-        &["A valid holder's write can be refused.", explore],
+        &["A valid holder's write can be rejected.", explore],
     );
     assert_eq!(field(&text, "Fix"), None);
 }

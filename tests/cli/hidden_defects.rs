@@ -271,7 +271,7 @@ fn a_write_that_a_parameter_turns_off_gets_no_remark() {
 
 #[test]
 fn an_accepted_refusal_of_a_lone_client_gets_a_warning() {
-    let (name, warning) = ("accepted-second-write", "also happens to one client alone");
+    let (name, warning) = ("accepted-second-write", "also happens with only one client");
     let line = r#"accept  = ["stale-overwrite", "false-rejection"]"#;
     let accept = ["--accept", "stale-overwrite,false-rejection"];
     // Two clients that outlast their leases meet a refusal sooner than one does alone.
@@ -332,8 +332,8 @@ fn a_refusal_after_a_writer_without_the_lock_gets_no_warning() {
 #[test]
 fn the_closing_block_names_a_blind_value_that_an_accepted_stale_write_can_hit() {
     let name = "accepted-cache";
-    let blind = "can hit `cache.page`, which is written blind";
-    let unconditional = format!("{blind} and never refused");
+    let blind = "can affect `cache.page`, which is written without being read first";
+    let unconditional = format!("{blind} and whose writes are never rejected");
     shows(&check_text(&named(name), &[]), 0, &[&unconditional]);
     let table = [
         ("page: data", "page: data per 1..2"),
@@ -429,7 +429,7 @@ fn only_data_that_two_holders_write_excuses_an_overlap() {
     ] {
         let phrases = [
             "violated: belief-overlap",
-            "no two holders write the same value",
+            "no two holders in this model write the same value",
         ];
         let text = format!("accept = ['unlocked-write']\n{text}");
         shows(&check_text(&text, &[]), 1, &phrases);
@@ -488,7 +488,7 @@ fn margin_and_sweep_do_not_pass_if_the_shared_write_never_runs() {
         ),
         ("margin timed.toml pause", 3, "vacuous up to"),
         ("margin reached.toml ttl --from 4 --to 4", 0, "safe at 4"),
-        ("sweep reached.toml ttl=4..5", 0, "asked fails (2 cells)"),
+        ("sweep reached.toml ttl=4..5", 0, "no checked property fails (2 cells)"),
     ] {
         shows(&run_in(&directory, line), code, &[phrase]);
     }
@@ -519,27 +519,27 @@ fn the_first_line_names_the_targets_that_an_option_misses() {
         (
             text.clone(),
             "pause=100",
-            "`pause` is NOT for worker, where `adversary.worker.pauses` wins",
+            "`pause` is NOT applied to worker, where `adversary.worker.pauses` takes precedence",
         ),
         (
             text.clone() + "[network]\ndb.delay = 'none'",
             "network.delay=1",
-            "NOT for db, where `network.db.delay` wins",
+            "NOT applied to db, where `network.db.delay` takes precedence",
         ),
         (
             text.clone() + "[clock]\ndb.drift = '0%'",
             "drift=25%",
-            "NOT for db, where `clock.db.drift` wins",
+            "NOT applied to db, where `clock.db.drift` takes precedence",
         ),
         (
             text.clone() + "worker.restart = 0",
             "adversary.restart=1",
-            "NOT for worker, where `adversary.worker.restart` wins",
+            "NOT applied to worker, where `adversary.worker.restart` takes precedence",
         ),
         (
             own_length,
             "work=2",
-            "NOT for A, where `client.worker.copies.A.work` wins",
+            "NOT applied to A, where `client.worker.copies.A.work` takes precedence",
         ),
     ] {
         let options = [
@@ -552,13 +552,13 @@ fn the_first_line_names_the_targets_that_an_option_misses() {
         shows(&check_text(&text, &options), 0, &[remark]);
     }
     for option in ["pause=2", "adversary.worker.pauses.length=3", "lock.ttl=9"] {
-        assert_silent(&text, &["--set", option], "NOT for");
+        assert_silent(&text, &["--set", option], "NOT applied to");
     }
     let lossy = text.clone() + "[network]\ndb.loss = 1";
     assert_silent(
         &lossy,
         &["--set", "network.loss=any", "--property", "grant-overlap"],
-        "NOT for",
+        "NOT applied to",
     );
     let directory = directory_with(&[("m.toml", &text)]);
     for line in [
@@ -567,7 +567,7 @@ fn the_first_line_names_the_targets_that_an_option_misses() {
     ] {
         let report = shows(&run_in(&directory, line), 0, &[]);
         assert!(
-            report.lines().next().unwrap().contains("NOT for worker"),
+            report.lines().next().unwrap().contains("NOT applied to worker"),
             "{report}"
         );
     }

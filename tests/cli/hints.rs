@@ -106,7 +106,7 @@ fn leaked_minorities_are_to_be_released() {
     assert_hint(
         &model("minority-leak"),
         1,
-        "Release at all servers after a failed attempt",
+        "Release the lock on all servers after a failed attempt",
     );
     assert_passes(&model("minority-released"));
 }

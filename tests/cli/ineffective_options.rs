@@ -29,7 +29,7 @@ fn an_option_without_effect_names_the_key_that_wins() {
     ] {
         let directory = directory_with(&[("m.toml", text)]);
         let line = format!("check m.toml --property grant-overlap --set {options}");
-        let reason = format!("has NO EFFECT, because `{winner}` wins");
+        let reason = format!("has NO EFFECT, because `{winner}` takes precedence");
         shows(&run_in(&directory, &line), 2, &[&reason]);
     }
     for option in ["lock.ttl=8", "network.loss=any"] {
@@ -58,7 +58,7 @@ fn an_option_without_effect_names_the_key_that_wins() {
         shows(
             &run_in(&directory, line),
             2,
-            &["`adversary.worker.pauses` wins"],
+            &["`adversary.worker.pauses` takes precedence"],
         );
     }
 }
@@ -74,7 +74,7 @@ fn the_ttl_of_a_lock_without_expiry_has_no_effect() {
         "sweep m.toml lock.ttl=1..3",
     ] {
         let output = run_in(&directory, &format!("{line} --property lost-update"));
-        shows(&output, 2, &["NO EFFECT, because `lock.expiry` wins"]);
+        shows(&output, 2, &["NO EFFECT, because `lock.expiry` takes precedence"]);
     }
     let chosen = run("check --set lock.expiry=never --set lock.ttl=3 --property lost-update");
     shows(&chosen, 0, &["NO EFFECT, because nothing"]);
@@ -89,7 +89,7 @@ fn a_fault_that_a_variant_sets_in_vain_is_an_omission() {
             shows(
                 &check_text(&text, options),
                 3,
-                &["`adversary.worker.pauses` wins"],
+                &["`adversary.worker.pauses` takes precedence"],
             );
         }
     }

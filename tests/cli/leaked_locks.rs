@@ -58,7 +58,7 @@ fn a_watchdog_that_may_hide_a_defect_is_an_omission() {
         &correct.replace("loop", "loop indefinitely"),
         &[],
         3,
-        "this mark can hide a leaked lock",
+        "this `indefinitely` can hide a lock that is never released",
     );
 }
 
@@ -87,7 +87,7 @@ fn a_replayed_leak_is_explained_as_a_leak() {
         shows(
             &run_in(&directory, command),
             1,
-            &["without being a healthy holder"],
+            &["Only a running client in code marked `indefinitely` may do that"],
         );
     }
 }

@@ -296,7 +296,7 @@ fn a_cut_off_search_names_its_largest_variable_and_the_setting_behind_it() {
     assert_eq!(output.status.code(), Some(3), "{note}");
     assert!(note.contains("`left of redis.owner` (601)"), "{note}");
     assert!(note.contains("try `--set ttl=300`"), "{note}");
-    assert!(note.contains("in place of your `--set`"), "{note}");
+    assert!(note.contains("instead of your `--set`"), "{note}");
 }
 
 /// `endless` comes first and has a billion states; `quick` is violated by the first step.

@@ -94,7 +94,7 @@ fn pauses_and_delays_are_monotone() {
             )),
             "{text}"
         );
-        assert!(text.contains("Monotone by construction") && text.contains("The check at 2 s"));
+        assert!(text.contains("A larger value only adds executions") && text.contains("The check at 2 s"));
     }
 }
 
@@ -152,7 +152,7 @@ fn invalid_arguments_name_the_cause() {
         ("sweep MODEL ttl=1..3", "has no unit"),
         ("sweep MODEL ttl=1s..3", "needs a unit"),
         ("sweep MODEL ttl=1s..3s..0s", "must be positive"),
-        ("sweep MODEL ttl=1ms..1h", "too fine"),
+        ("sweep MODEL ttl=1ms..1h", "too precise"),
         ("sweep ttl=1s..3s", "requires `time.step`"),
     ] {
         let (code, text) = run(line);
@@ -164,7 +164,7 @@ fn invalid_arguments_name_the_cause() {
 fn a_rule_that_overrides_the_key_is_named() {
     let (_, text) =
         run("margin MODEL network.delay --set network.lock.delay=1ms --to 4ms --format json");
-    assert!(text.contains("`network.lock.delay` wins"), "{text}");
+    assert!(text.contains("`network.lock.delay` takes precedence"), "{text}");
 }
 
 #[test]
@@ -253,7 +253,7 @@ fn the_reason_covers_constants_rounding_and_plain_order() {
         ),
         (
             "wait work\nelse\n  hold\n  wait work",
-            "No duration matters",
+            "The durations do not matter",
         ),
     ] {
         let line = "margin MODEL pause --property belief-overlap --set work=1.9s";
@@ -265,7 +265,7 @@ fn the_reason_covers_constants_rounding_and_plain_order() {
         "check MODEL",
     );
     assert!(
-        code == 2 && text.contains("the unit must be greater than 0"),
+        code == 2 && text.contains("the unit of `round-down` must be greater than 0"),
         "{text}"
     );
 }
@@ -388,7 +388,7 @@ fn a_limit_that_stops_only_the_explanation_is_reported() {
     // The least limit that completes the bisection leaves too little for the explanation.
     let mut results = (100..1000).step_by(10).map(within);
     let (_, text) = results.find(|(code, _)| *code == 0).unwrap();
-    let note = "stopped its explanation";
+    let note = "stopped the search for its explanation";
     assert!(field(&text, "Scope").unwrap().contains(note), "{text}");
     assert!(!field(&run(line).1, "Scope").unwrap().contains(note));
 }

@@ -220,7 +220,7 @@ fn drift_and_steps_make_one_allowance() {
     assert_says(
         MODEL,
         &format!("{OVERLAP} --set clock.drift=1%"),
-        "pause + work + allowance >= ttl Here that is 1.941 s + 1 s + 60 ms >= 3 s. \
+        "pause + work + allowance >= ttl With the current values, that is 1.941 s + 1 s + 60 ms >= 3 s. \
          The allowance covers clock drift and 2 steps.",
     );
 }
@@ -277,7 +277,7 @@ fn a_remedy_that_is_no_real_setting_says_so() {
     assert_says(
         &model,
         &arguments,
-        &format!("takes a change of code: the real system has no setting `{key}`"),
+        &format!("needs a change to the code, because the real system does not have the setting `{key}`"),
     );
     // The search goes on to the other duration.
     assert_says(&model, &arguments, "To prevent that, use ");
@@ -288,6 +288,6 @@ fn a_variant_supplies_a_flag_that_is_no_real_setting() {
     assert_says(
         include_str!("models/flag-without-a-setting.toml"),
         "MODEL pause --tolerate 30s --resolution 2s",
-        "forever=true (proved safe) takes a change of code",
+        "forever=true (proved safe) needs a change to the code",
     );
 }

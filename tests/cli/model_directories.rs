@@ -30,9 +30,9 @@ fn all_that_is_skipped_is_named_or_counted() {
     assert_eq!(
         crate::process::stderr(&output),
         "note: skipped 1 application file and 1 server file, which other commands read\n\
-         note: skipped the TOML of other tools: locks/Cargo.toml\n\
+         note: skipped the TOML files of other tools: locks/Cargo.toml\n\
          note: skipped the models in locks/billing; `check --recursive` includes subdirectories\n\
-         note: skipped the models in locks/.old; name a hidden or linked directory to include it\n"
+         note: skipped the models in locks/.old; to include a hidden directory or a symbolic link, name it on the command line\n"
     );
     let both = run_in(&directory, "check locks locks/billing/eu");
     assert!(!shows(&both, 1, &[]).contains("--recursive"));

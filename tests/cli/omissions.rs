@@ -56,7 +56,7 @@ fn models() -> [(String, &'static str); 7] {
         ),
         (
             two_locks.replace("indefinitely lock.lead", "indefinitely"),
-            "which lock may it keep `indefinitely`?",
+            "`indefinitely` does not say which lock the client may keep",
         ),
         (requiring_data(), REQUIRED),
         (
@@ -73,7 +73,7 @@ fn models() -> [(String, &'static str); 7] {
                 .replace("library/sql", "library/api")
                 .replace("\"cas\"", "\"idempotency-key\"")
                 .replace("store.write(loaded)", "store.call(token)"),
-            "`call` takes the job",
+            "the argument of `call` must be the job",
         ),
         (
             format!("{LOCK}[[variant]]\nname = 'v'\nset.work = '1s'"),

@@ -54,13 +54,13 @@ fn invalid_options_give_the_same_error_in_every_subcommand() {
         (&["--threads", "129"], "129 is not in 1..=128"),
         (
             &["--max-states", "0"],
-            "at least 1; leave it out for no limit",
+            "at least 1; to have no limit, leave the option out",
         ),
         (
             &["--max-memory", "0"],
-            "at least 1; leave it out for no limit",
+            "at least 1; to have no limit, leave the option out",
         ),
-        (&["--timeout", "0"], "at least 1; leave it out for no limit"),
+        (&["--timeout", "0"], "at least 1; to have no limit, leave the option out"),
         (
             &["--engine", "plain", "--threads", "2"],
             "--engine plain does not support --threads",
@@ -160,7 +160,7 @@ fn a_cut_off_study_section_prints_only_its_heading_and_the_limit() {
     let text = stdout(&output);
     let (heading, rest) = text.split_once("\n\n").unwrap();
     assert!(
-        heading.contains("5.1  What the expiry of a lease buys"),
+        heading.contains("5.1  The benefit and the cost of a lease"),
         "{text}"
     );
     assert_eq!(

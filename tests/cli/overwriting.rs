@@ -30,7 +30,7 @@ const KEPT: [(&str, &str, &str); 15] = [
     ("job.toml", "run = 'job'", "an application file"),
     ("server.toml", "start = 'server'", "a server file"),
     ("rules.toml", "[[rule]]\nmatch = 'x'", "a log profile"),
-    ("Cargo.toml", "[package]", "the TOML of another tool"),
+    ("Cargo.toml", "[package]", "a TOML file of another tool"),
     ("run.jsonl", HISTORY, "a history"),
     ("run.csv", "op,client,start\nhold,a,1\n", "a history"),
     ("history.edn", JEPSEN, "a Jepsen history"),
@@ -183,12 +183,12 @@ fn a_report_cannot_take_the_name_of_an_input_or_of_another_output() {
         (
             "sweep --json new.toml pause=1..2",
             "new.toml",
-            "kept for inputs",
+            "reserved for input files",
         ),
         (
             "test job.toml --save-expect new.lock",
             "new.lock",
-            "kept for inputs",
+            "reserved for input files",
         ),
         ("sweep pause=1..2 --csv a --out ./a", "a", "another output"),
         (
@@ -390,6 +390,6 @@ fn a_directory_option_does_not_replace_the_files_of_a_project() {
         &directory,
         "check --report .",
         "index.html",
-        "no fencepost report",
+        "does not contain a fencepost report",
     );
 }

@@ -39,7 +39,7 @@ fn without_time_an_overtaking_client_fails() {
             &[
                 "FAILED (violated: stale-overwrite",
                 "no faults",
-                "to overtake another",
+                "runs faster than another",
             ],
         );
         let report = shows(&check_text(&repaired(text), &["--deny-warnings"]), 0, &[]);
@@ -100,7 +100,7 @@ fn a_sweep_has_faster_steps_unless_the_model_asks_for_lockstep() {
     shows(
         &output,
         0,
-        &["violated in none of the 2 cells", "asks for lockstep"],
+        &["violated in none of the 2 cells", "assumes lockstep"],
     );
 }
 

@@ -96,9 +96,9 @@ fn an_invalid_limit_has_one_error() {
         ("reason = 'capped'", "`rule`"),
         ("rule = 'ttl'", "expected a comparison"),
         ("rule = 'ttl => 1s'", "expected a comparison"),
-        ("rule = 'ttl <'", "an operand is missing"),
+        ("rule = 'ttl <'", "a number or a parameter is missing"),
         ("rule = 'tll < 5s'", "did you mean `ttl`"),
-        ("rule = '1s < 5s'", "names no parameter"),
+        ("rule = '1s < 5s'", "does not mention any parameter"),
         ("rule = 'ttl < 5'", "in 3 s < 5, one side has no unit"),
         ("rule = 'ttl < 5s'\nwhen = 'work'", "`true` or `false`"),
     ] {

@@ -7,8 +7,8 @@ use crate::process::{check_text, shows};
 const LOG: &str = "state\n  tip: 0..6 = any\n  closed: yes/no = any\n\
     operation position\n  refuse if closed\n  return tip";
 
-const TEST_A_LOCAL: &str = "write `result = …` with an undeclared name, test `if result is none`, \
-    and then copy `result` to a declared variable";
+const TEST_A_LOCAL: &str = "assign it to an undeclared variable (`result = …`), test `if result is none`, \
+    and then copy `result` to the declared variable";
 
 fn with_code(service: &str, client: &str) -> String {
     format!(
@@ -37,11 +37,11 @@ fn a_number_that_can_be_none_gets_the_same_advice_with_and_without_a_test() {
         (stored, "`none` is stored where a number is required"),
         (
             &format!("{stored}\nif slot is none\n  stop"),
-            "a number is never none",
+            "a number is never `none`",
         ),
         (
             "n = log.position\nassert n * 2 <= 12",
-            "a number that is never none",
+            "a number that cannot be `none`",
         ),
     ] {
         assert_one_error(&with_code(LOG, client), &[title, TEST_A_LOCAL]);
@@ -54,7 +54,7 @@ fn a_number_that_can_be_none_gets_the_same_advice_with_and_without_a_test() {
 #[test]
 fn a_sum_with_the_answer_of_a_failed_call_asks_for_a_test() {
     let text = with_code(LOG, "n = log.position\nassert n + 1 <= 7");
-    assert_one_error(&text, &["a sum with `none`", "test `if x is none` first"]);
+    assert_one_error(&text, &["`none` is used in an addition or a subtraction", "test `if x is none` first"]);
 }
 
 #[test]
@@ -83,7 +83,7 @@ fn a_local_that_is_computed_from_itself_is_told_to_take_another_name() {
     for value in ["n + 1", "1 + n", "n + 1 if n < 6 else 0"] {
         let text = with_code(LOG, &format!("{asked}\nn = {value}\nassert n <= 7"));
         let advice = format!("`new-n = {value}`");
-        let phrases = ["a bound for `n`", &advice, "`n: 0..9`", TEST_A_LOCAL];
+        let phrases = ["the range of `n`", &advice, "`n: 0..9`", TEST_A_LOCAL];
         assert_one_error(&text, &phrases);
     }
     assert_highest(&format!("{asked}\nnew-n = n + 1"), "new-n", 7);
@@ -95,7 +95,7 @@ fn the_local_without_a_bound_is_named_and_not_what_is_computed_from_it() {
         "retry n = log.position\nloop\n  m = n\n  assert m < 9\n  n = n + 1\n  wait 1",
         "state\n  t: timer\nretry n = log.position\nn = n + 1\nstart t for n\nwait until t is over",
     ] {
-        assert_one_error(&with_code(LOG, client), &["a bound for `n`"]);
+        assert_one_error(&with_code(LOG, client), &["the range of `n`"]);
     }
 }
 

@@ -98,7 +98,7 @@ fn a_file_without_variants_gets_one() {
 #[test]
 fn a_newly_expected_violation_is_pointed_out() {
     let parts = [
-        "A violation is now expected",
+        "The file now expects a violation",
         "Next fencepost check a.toml --property",
     ];
     saved(&MODEL.replace("retry ", ""), &parts);
@@ -139,7 +139,7 @@ fn nothing_is_saved_after_an_error_or_an_empty_check() {
     let invalid = format!("{MODEL}[[variant]]\nname = 'v'\nexpect.stuck-lock = 'prooved'\n");
     let empty = include_str!("models/nothing-asked.toml");
     for (model, options, code, part) in [
-        (MODEL, "b.toml", 2, "this is not TOML"),
+        (MODEL, "b.toml", 2, "this is not valid TOML"),
         (MODEL, "--clients 3", 2, "cannot be used with"),
         (MODEL, "--variant x", 2, "has no variant `x`"),
         (&invalid, "--max-states 1", 2, "nothing was saved"),

@@ -200,7 +200,7 @@ fn a_path_that_the_model_does_not_have_is_an_error() {
     for (lines, expected) in [
         (
             "path = [\"0 A runs write\"]",
-            "at tick 0 it cannot happen that",
+            "at tick 0, the event `A runs write` cannot happen",
         ),
         (
             "path = [\"0 A runs acquire\", \"2 A runs read\"]",

@@ -256,7 +256,7 @@ fn steps_can_be_named_by_label_or_by_timeline_text() {
     assert_eq!(by_label, by_words);
     let wrong = execution(&steps(r#""0 sends set", "2 sends save""#)).expect_err("it holds first");
     assert!(
-        wrong.contains("`2 acquire`") && wrong.contains("`acts as holder`"),
+        wrong.contains("`2 acquire`") && wrong.contains("`believes it holds the lock`"),
         "{wrong}"
     );
 }
@@ -484,7 +484,7 @@ fn invalid_arguments_give_one_error() {
         (&["run", "no-expiry"], &["fencepost check no-expiry"]),
         (
             &["study", "8.1"],
-            &["8.1", "6.5", "Where the effect vanishes"],
+            &["8.1", "6.5", "When the corruption disappears"],
         ),
     ];
     for (arguments, fragments) in cases {

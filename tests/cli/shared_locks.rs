@@ -37,7 +37,7 @@ fn an_overlap_names_the_limit_that_it_exceeds() {
 
 #[test]
 fn starvation_names_the_waiter_and_states_the_polling_assumption() {
-    let assumption = "a poller eventually wins";
+    let assumption = "a client that keeps polling eventually gets";
     let unfair = report("waiter-overtaken --variant reported");
     assert!(unfair.contains("never gets the lock, while"), "{unfair}");
     assert!(!unfair.contains(assumption), "{unfair}");

@@ -45,7 +45,7 @@ fn an_error_points_at_the_setting() {
     for (setting, message) in [
         ("adversary.lok.crash=1", "did you mean `lock`?"),
         ("adversary.crash=often", "`adversary.crash` must be"),
-        ("network.loss=1", "the service must be named"),
+        ("network.loss=1", "so name the service"),
         ("client.A.pace=slow", "`client.A.pace` must be"),
     ] {
         let text = shows(
@@ -56,5 +56,5 @@ fn an_error_points_at_the_setting() {
         assert!(!text.contains("expanded"), "{text}");
     }
     let both = run("check --set lock.reach=any --set network.lock.acquire.loss=1");
-    shows(&both, 2, &["keep one of them"]);
+    shows(&both, 2, &["remove one of the two settings"]);
 }

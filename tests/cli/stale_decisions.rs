@@ -32,7 +32,7 @@ fn assert_safe(steps: &[&str]) {
 fn a_decrement_after_a_test_of_the_stock_can_oversell() {
     let cause = [
         "replaces that value",
-        "still writes on the basis of its read",
+        "still writes based on the old value",
     ];
     assert_check(&with_work(&["db.get-a", "db.add-to-a"]), 1, &cause);
     assert_stale(&["db.get-a", "db.add-to-copy"]);

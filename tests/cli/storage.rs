@@ -102,10 +102,10 @@ fn a_rule_can_have_the_name_of_a_parameter() {
 fn what_does_not_apply_is_an_error_with_its_reason() {
     for (arguments, reason) in [
         ("kafka-leader --storage sql", "the partition's own log"),
-        ("--storage sql", "name a lock of the catalogue"),
+        ("--storage sql", "name a lock from the catalogue"),
         (
             "redlock --storage sql --fencing reads",
-            "this lock has no token",
+            "this lock does not give out fencing tokens",
         ),
         ("redisson --storage s3 --fencing on", "`if-match`"),
         ("redisson --fencing on", "name your storage too"),
@@ -207,7 +207,7 @@ fn a_pass_or_a_fix_without_pauses_says_so_beside_other_faults() {
     shows(
         &fixed,
         1,
-        &["--set fenced=true` (checked)", "One pause loses no update"],
+        &["--set fenced=true` (checked)", "With one pause added, no update is lost"],
     );
 }
 
@@ -296,10 +296,10 @@ fn assert_table(is_meant: impl Fn(&str, &str) -> bool) {
                 let (code, report) = unwrapped(&output);
                 let error = crate::process::stderr(&output);
                 let is_right = match passing {
-                    None => error.contains("takes no other storage"),
+                    None => error.contains("cannot be used with `--storage`"),
                     Some(passing) if passing.contains(&(*rule).into()) => code == 0,
                     Some(_) => {
-                        code == 1 && report.contains("(checked") || error.contains("has no token")
+                        code == 1 && report.contains("(checked") || error.contains("does not give out fencing tokens")
                     }
                 };
                 assert!(is_right, "{command}\n{report}{error}");
@@ -371,7 +371,7 @@ fn a_fault_that_does_harm_fails_the_check_and_its_command_shows_the_harm() {
     let report = shows(
         &run(&format!("{command} --set only-fault=crash")),
         1,
-        &["carried out twice", "The holder pauses for up to 2 s safe"],
+        &["The same job is done twice", "The holder pauses for up to 2 s safe"],
     );
     assert!(
         ["outside-call", "(line", "succeeds"]
@@ -405,13 +405,13 @@ fn a_late_write_needs_a_rule_and_a_broken_lock_gets_its_own_fix() {
             1,
             "FAILED (it loses an update if the holder pauses)",
         ),
-        ("lease --set work=45s", 1, "For the lock: `--set ttl="),
+        ("lease --set work=45s", 1, "To fix the lock: `--set ttl="),
         (
             "lease --set pause=0 --set storage-delay=20s",
             1,
-            "For the lock: `--set ttl=",
+            "To fix the lock: `--set ttl=",
         ),
-        ("lease --set work=any", 1, "For the lock: `--set renew="),
+        ("lease --set work=any", 1, "To fix the lock: `--set renew="),
         (
             "lease --fencing issued --set network.store.duplicates=1 --set storage-delay=1s \
              --property duplicate-effect",
@@ -528,5 +528,5 @@ fn a_rule_that_the_table_has_checked_is_not_called_unchecked() {
         1,
         &["checked for each single fault"],
     );
-    assert!(!page.contains("Not checked within the limits"));
+    assert!(!page.contains("A limit stopped the check of whether"));
 }

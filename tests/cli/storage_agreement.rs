@@ -78,7 +78,7 @@ fn compare_fix(directory: &Path, line: &str, report: &str) -> Result<bool, Strin
         return Ok(false);
     };
     let (code, fixed) = outcome(&run_in(directory, &format!("{line} --fencing {rule}")));
-    let is_partial = report.contains("still fails") || report.contains("not call it safe");
+    let is_partial = report.contains("still fails") || report.contains("not every row of the table is safe");
     if code != i32::from(is_partial) {
         return Err(format!("`{rule}` gives {code}\n{report}\n{fixed}"));
     }
@@ -248,7 +248,7 @@ fn a_tried_fault_that_stops_all_work_is_not_survived() {
 #[ignore = "slow"]
 fn no_fault_is_tried_if_the_table_fails_the_check() {
     let directory = directory_with(&[("m.toml", &lease("off", "", "lock.release"))]);
-    let reason = "No further fault was tried: a single fault already does harm";
+    let reason = "No further fault was tried: a single fault already causes a violation";
     shows(
         &run_in(&directory, "check m.toml --try-faults"),
         1,

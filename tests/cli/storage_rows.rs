@@ -185,7 +185,7 @@ fn the_token_keeps_out_a_late_write_of_any_recorded_job() {
     shows(
         &output,
         0,
-        &["it stops when its lock is in doubt (`stopping=0`)"],
+        &["it stops when it may have lost its lock (`stopping=0`)"],
     );
 }
 
@@ -247,6 +247,19 @@ fn a_row_says_that_it_leaves_out_progress_under_its_fault() {
     shows(&run(line), 0, &["progress under faults is not checked"]);
     let asked = run(&format!("{line} --property work-done"));
     shows(&asked, 1, &["FAILED (violated: work-done"]);
+}
+
+#[test]
+fn a_failure_does_not_name_an_accepted_violation_as_its_reason() {
+    let output = run("check lease --storage sql --accept lost-update");
+    shows(&output, 1, &["The data is not safe: it writes twice if a write arrives late."]);
+}
+
+#[test]
+fn a_pass_with_late_requests_is_not_called_a_pass_without_faults() {
+    let check = |fault| run(&format!("check lease --storage sql --fencing cas --set only-fault={fault}"));
+    shows(&check("late-request"), 0, &["passed within bounds without pauses"]);
+    shows(&check("none"), 0, &["without faults"]);
 }
 
 #[test]
@@ -328,7 +341,7 @@ fn a_harmful_cell_fails_the_check_unless_its_row_is_left_out() {
         );
     }
     let margin = run("margin redis-single pause --storage sql --fencing reads --to 1s");
-    shows(&margin, 0, &["for the configured faults only"]);
+    shows(&margin, 0, &["covers only the configured faults"]);
 }
 
 #[test]
@@ -411,7 +424,7 @@ fn a_job_that_is_sent_under_two_keys_pays_twice_in_either_order() {
 #[test]
 fn a_harm_without_a_fault_is_not_repeated_for_each_fault() {
     let long_job = "check lease --storage sql --set work=45s";
-    let hint = "To see which faults remain after the lock's own fix, use `--set ttl=90s`.";
+    let hint = "To see which faults still cause a violation after the lock is fixed, use `--set ttl=90s`.";
     for (forgetful, rest) in [
         (true, "Any single fault"),
         (
@@ -443,7 +456,7 @@ fn a_pass_without_faults_says_so() {
 fn a_fenced_design_is_headed_by_its_rule_and_explains_its_harm() {
     let parts = [
         "With the lock's token With a version column No fault safe safe",
-        "Cause The rule needs tokens that never repeat, but the lock can repeat one if the lock service restarts.",
+        "Cause The `--fencing` rule needs tokens that never repeat, but the lock can give out the same token twice if the lock service restarts.",
     ];
     shows(
         &run("check redis-single --storage sql --fencing reads"),
@@ -486,7 +499,7 @@ fn a_crashed_process_can_overtake_its_slow_write() {
         let has_passed = output.status.success();
         let (code, report) = unwrapped(&output);
         assert_eq!(code, i32::from(!has_passed), "{report}");
-        let assumption = "A crashed process comes back only after its write has landed.";
+        let assumption = "A crashed process restarts only after its write has arrived.";
         assert_eq!(report.contains(assumption), has_passed, "{report}");
         has_passed
     };
@@ -523,6 +536,6 @@ fn a_rule_is_not_called_safe_if_its_column_has_a_harm() {
             "lock.release\nthread helper, stopped\n  work-on-storage(token)\n",
         );
     let output = check_text(&model, &["--storage", "sql", "--fencing", "reads"]);
-    let fix = "`--fencing cas` (checked). It ends this harm, but the table does not call it safe in every row.";
+    let fix = "`--fencing cas` (checked). That prevents this violation, but not every row of the table is safe with it.";
     shows(&output, 1, &[fix]);
 }

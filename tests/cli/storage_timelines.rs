@@ -194,7 +194,7 @@ fn the_cause_names_a_long_job_and_does_not_blame_the_holder() {
         ),
         (
             "redisson --storage sql --fencing on",
-            "without the lock, lands between",
+            "without the lock, arrives between",
         ),
     ] {
         let report = stdout(&run(&format!("check {options} --property lost-update")));

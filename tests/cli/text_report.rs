@@ -35,7 +35,7 @@ fn reasons_for_skipping_a_property_need_verbose() {
         "{short}"
     );
     assert!(
-        !short.contains("not asked") && verbose.contains("stale-read          not asked"),
+        !short.contains("not applicable") && verbose.contains("stale-read          not applicable"),
         "{short}"
     );
     assert!(short.contains(" 2 clients;") && verbose.contains("\nAssumptions: 2 clients;"));
@@ -159,6 +159,6 @@ fn with_several_locks_a_verdict_is_about_each_one() {
             .split_whitespace()
             .collect::<Vec<_>>()
             .join(" ");
-        assert!(printed.contains("of one lock"), "{output:?}");
+        assert!(printed.contains("hold the same lock"), "{output:?}");
     }
 }

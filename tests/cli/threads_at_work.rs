@@ -5,9 +5,9 @@ use crate::process::{check_text, shows};
 
 #[test]
 fn the_cause_names_the_thread_at_work() {
-    let release = "A's handler frees the lock at tick 0 while A's thread `main` is still at work, at `wait 2`";
+    let release = "A's handler frees the lock at tick 0 while A's thread `main` is still working, at `wait 2`";
     assert_check(&model("soundness/work-leader-without-drop"), 1, &[release]);
-    let overlap = "A's thread `job` is still at work, at `wait 9`";
+    let overlap = "A's thread `job` is still working, at `wait 9`";
     assert_check(
         &model("soundness/work-job-outlasts-timer"),
         1,

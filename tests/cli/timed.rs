@@ -46,8 +46,8 @@ fn the_report_has_units_and_a_long_wait_is_one_row() {
         &verbose,
         1,
         &[
-            "a ready thread steps within 0 to 10 ms",
-            "lease expiry first",
+            "a thread that is ready takes its next step within 10 ms",
+            "leases expire first",
         ],
     );
 }
@@ -219,7 +219,7 @@ fn commands_that_need_ticks_refuse_a_timed_model() {
                 .replace("MODEL", "tests/timed/single.toml")
                 .replace("HOSTS", &hosts)),
             2,
-            &["is timed", "without `time.step`"],
+            &["has real durations", "without `time.step`"],
         );
     }
 }
@@ -293,7 +293,7 @@ fn a_schedule_that_the_timed_model_forbids_is_an_error() {
     shows(
         &schedule("model = 'study-guide'\nclient = [{ name = 'A', arrives = '1s' }]"),
         2,
-        &["units need a timed model"],
+        &["a time with a unit needs a model with real durations"],
     );
 }
 
@@ -317,6 +317,6 @@ fn a_schedule_delays_messages_and_moves_clocks() {
     shows(
         &with(r#""51ms A's acquire arrives""#),
         2,
-        &["at 51 ms it cannot happen"],
+        &["at 51 ms, the event `A's acquire arrives` cannot happen"],
     );
 }

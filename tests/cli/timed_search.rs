@@ -110,7 +110,7 @@ fn a_saved_repetition_runs_only_after_its_round() {
     std::fs::write(&path, saved.replace(entry, early)).unwrap();
     let (code, text) = run(&format!("run {name}"));
     assert!(
-        code == Some(2) && text.contains("not a round that can repeat"),
+        code == Some(2) && text.contains("do not form a round that can repeat"),
         "{text}"
     );
 }

@@ -146,12 +146,12 @@ fn invalid_options_are_errors_and_write_nothing() {
     let cases: [(&[&str], &str); 7] = [
         (&["--fencing", "on", "--trace-format", "svg"], "--property"),
         (&["--trace-out", "a.png"], "--trace-format"),
-        (&["--trace-out", "mine.txt/a.svg"], "a file is in the way"),
+        (&["--trace-out", "mine.txt/a.svg"], "a part of its path is a file"),
         (
             &["--trace-out", ".", "--trace-format", "svg"],
             "a directory",
         ),
-        (&["--report", "."], "no fencepost report"),
+        (&["--report", "."], "does not contain a fencepost report"),
         (&["--report", "mine.txt"], "mine.txt"),
         (
             &["--trace-format", "json", "--format", "json"],

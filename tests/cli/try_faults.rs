@@ -65,7 +65,7 @@ fn assert_table(arguments: &str, count: usize, others: &[(&str, &str)]) {
     let mut wrong = Vec::new();
     for row in rows {
         let (result, properties) = (row["result"].as_str().unwrap(), texts(&row["properties"]));
-        let is_partial = texts(&row["notes"]).concat().contains("not judged");
+        let is_partial = texts(&row["notes"]).concat().contains("not check");
         assert_eq!(is_partial, result == "partly judged", "{row}");
         let result = if is_partial { "survives" } else { result };
         let found = match result {
@@ -209,7 +209,7 @@ fn a_fault_that_cannot_occur_is_not_survived() {
         "1 lost request to log survives",
         "1 lost answer from log does not apply",
         "clock drift of 25% does not apply",
-        "1 crash of lock partly judged: progress is not judged, and the rest holds; all its state is durable",
+        "1 crash of lock partly judged: progress is not checked, and the other properties hold; all its state is durable",
         "1 crash of worker breaks: stuck-lock, leaked-lock fencepost check model.toml --set",
     ];
     shows(&check_text(PLAIN, &["--try-faults"]), 0, &parts);

@@ -43,7 +43,7 @@ fn a_request_for_another_lock_is_work() {
 fn a_request_for_the_lock_does_not_hide_the_later_work_of_a_remote_job() {
     let text =
         model("cli/models/remote-job").replace("work: under", "work: under\n      lock.release");
-    let error = error_at(&text, "work: under", "this `under` begins no work");
+    let error = error_at(&text, "work: under", "this `under` does not start any work under the lock");
     assert_check(&text, 3, &[&error, "belief-overlap unknown"]);
     let only_releases = text.replace(
         "      wait 1..9\ndone: drop\n",
@@ -64,7 +64,7 @@ fn a_job_without_end_is_found() {
         1,
         &[
             "FAILED (violated: belief-without-end",
-            "thread `job` is still at work",
+            "thread `job` is still working",
             "Stop `job`",
         ],
     );
@@ -77,12 +77,12 @@ fn an_under_without_effect_prevents_a_proof() {
     for (name, reason) in [
         (
             "background-with-under",
-            "the thread `keeper` is `background`",
+            "the thread `keeper` is declared as `background`",
         ),
-        ("remote-job", "no client on its node has a `hold`"),
+        ("remote-job", "no client on the same node has a `hold`"),
     ] {
         let text = model(&format!("cli/models/{name}"));
-        let error = error_at(&text, "work: under", "this `under` begins no work");
+        let error = error_at(&text, "work: under", "this `under` does not start any work under the lock");
         assert_check(
             &text,
             3,
@@ -163,13 +163,13 @@ fn the_scope_says_where_work_is_assumed_to_end() {
         &["after its `want`, the thread `keeper` works only from `hold` to `drop`"],
     );
     let handler = model("soundness/work-not-in-a-handler-that-releases-two-locks");
-    let assumption = "a handler's request that manages the lock does no other work";
+    let assumption = "a request by which a handler manages the lock does no other work";
     assert_check(&handler, 0, &[assumption]);
     let timed = model("soundness/work-job-outlasts-timer-fixed");
     assert_check(
         &timed,
         0,
-        &["a client counts as holder only until its timer ends"],
+        &["a client believes that it holds the lock only until its timer ends"],
     );
     let semaphore = model("soundness/work-plain-job-fixed");
     let service = &semaphore[semaphore.find("state").unwrap()..semaphore.find("[client").unwrap()];
@@ -180,7 +180,7 @@ fn the_scope_says_where_work_is_assumed_to_end() {
             .replace(service, permits)
             .replace("copies = 2", "copies = 3"),
         0,
-        &["the threads of a client use one permit together"],
+        &["the threads of a client share one permit"],
     );
 }
 
@@ -191,7 +191,7 @@ fn a_thread_that_only_takes_the_lock_is_told_about_background() {
         &text,
         1,
         &[
-            "If it only takes the lock and tells other code",
+            "If the thread only takes the lock and tells other code",
             "`thread main, background`",
         ],
     );

@@ -46,7 +46,7 @@ fn a_report_directory_shows_the_error_of_a_model() {
             2
         );
         let page = read(&directory, "out/index.html");
-        assert!(!page.contains("PASSED") && page.contains("this is not TOML"));
+        assert!(!page.contains("PASSED") && page.contains("this is not valid TOML"));
         let report: Value = serde_json::from_str(&read(&directory, "out/report.json")).unwrap();
         assert_eq!(report["exit_code"], 2);
     }

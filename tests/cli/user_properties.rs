@@ -301,12 +301,12 @@ fn a_schedule_fails_on_a_violation_but_not_on_a_missed_goal() {
 fn an_export_holds_one_user_property_and_names_the_others() {
     let home = directory(POOL);
     for (options, code, part) in [
-        ("", 0, "note: `exclusive` needs an export of its own"),
+        ("", 0, "note: `exclusive` must be exported separately"),
         (" --property exclusive", 0, "violated: exclusive"),
         (
             " --property exclusive --property full",
             2,
-            "error: `full` needs an export of its own",
+            "error: `full` must be exported separately",
         ),
         (" --property reused", 2, "liveness property"),
     ] {

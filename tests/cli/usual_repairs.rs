@@ -3,7 +3,7 @@
 use super::fixtures::model;
 use crate::process::{check_text, field, run, shows, stdout};
 
-const ONE_SOURCE: &str = "(not checked): Use one source of tokens";
+const ONE_SOURCE: &str = "(not checked): Take all tokens from one durable counter";
 
 /// The usual repair of a report, if it has one.
 fn repair(report: &str) -> Option<String> {
@@ -150,8 +150,8 @@ fn a_split_vote_is_called_one_and_gets_no_repair_for_a_stuck_lock() {
         "check redlock --variant delayed-restart --set adversary.redis.crash=1 \
          --set adversary.redis.restart=0",
     );
-    let report = shows(&output, 1, &["so none gets a quorum: a split vote."]);
-    for wrong in ["is stuck", "usual repair", "silent-restart=false"] {
+    let report = shows(&output, 1, &["so no client gets a quorum (a split vote)."]);
+    for wrong in ["is stuck", "usual fix", "silent-restart=false"] {
         assert!(!report.contains(wrong), "{report}");
     }
 }
@@ -176,10 +176,10 @@ fn a_lock_without_leases_gets_no_advice_about_them() {
         )
     };
     let advice = repair_of(&forgets("owner = caller"), "grant-overlap").unwrap();
-    assert_eq!(advice, "Keep grants on disk.");
+    assert_eq!(advice, "Store the grants on disk, so that they survive a restart.");
     let advice = repair_of(&forgets(LEASE), "grant-overlap").unwrap();
     assert!(
-        advice.ends_with("for one lease after a restart."),
+        advice.ends_with("until the length of one lease has passed."),
         "{advice}"
     );
 }

@@ -55,9 +55,9 @@ fn errors_in_an_operation_show_what_to_write() {
         ("refuse if last > 0", "a counter has no numeric value"),
         ("raise n", "write `n = n + 1`"),
         ("return lats", "did you mean `last`?"),
-        ("return granted", "return a second word too"),
+        ("return granted", "must also return another word"),
         ("return true if n > 0 else no", "write `yes`"),
-        ("x = busy", "it is a word of a choice"),
+        ("x = busy", "this word is a value of a choice type"),
         ("(first of jobs).who = caller", "can only be read"),
         ("stop first of jobs.due", "can only be read"),
         (
@@ -70,7 +70,7 @@ fn errors_in_an_operation_show_what_to_write() {
             "on an earlier line",
         ),
         ("refuse if some j in job: j.who is caller", "`jobs`"),
-        ("refuse if me is 3", "`lock` has no server 3"),
+        ("refuse if me is 3", "`lock` does not have a server 3"),
     ] {
         let service = format!("{STATE}operation get\n  {line}");
         assert_error(&model(&service, "lock.get to all", ""), expected);
@@ -98,10 +98,10 @@ fn errors_in_a_client_show_what_to_write() {
         ("lock.get at 1\nif timed out\n  stop", "`call timed out`"),
         (
             "send lock.get to 1\nif call was refused\n  stop",
-            "no call to test",
+            "but there is no call",
         ),
         ("if lock.get at 1 is up\n  stop", "never `up`"),
-        ("loop\n  wait 0..2", "begin the range at 1"),
+        ("loop\n  wait 0..2", "start the range at 1"),
         ("state\n  n: 1..2\nwait 1..n", "constant bounds"),
     ] {
         assert_error(&model("operation get\n  return", code, ""), expected);

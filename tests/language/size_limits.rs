@@ -278,7 +278,7 @@ fn what_has_an_id_loads_up_to_its_limit_and_is_rejected_beyond() {
 fn too_many_clients_are_one_error() {
     let copies = format!("copies = [{}]", numbered(300, "'C#', "));
     let title = only_error(&model("", "", "").replace("copies = 2", &copies));
-    assert_eq!(title, "a model has at most 8 clients, not 300");
+    assert_eq!(title, "a model can have at most 8 clients, not 300");
 }
 
 #[test]
@@ -357,5 +357,5 @@ fn a_flood_of_errors_is_cut_short_with_a_notice() {
     let text = model("", &numbered(300, "refuse if unknown#\n  "), "");
     let errors = ModelFile::parse("large.toml", &text).map(drop).unwrap_err();
     assert_eq!(errors.len(), 101);
-    assert!(errors[100].title().starts_with("more than 100 errors"));
+    assert!(errors[100].title().starts_with("there are more than 100 errors"));
 }

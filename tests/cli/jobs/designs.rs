@@ -148,7 +148,7 @@ fn two_messages_can_mix_their_writes() {
     let text = shows(
         &check("on message: write file; write checksum", ""),
         1,
-        &["interleaved-writes: no fault", "No serial order"],
+        &["interleaved-writes: no fault", "one after another, in any order, cannot give this result"],
     );
     let marked = text
         .lines()
@@ -183,7 +183,7 @@ fn a_scheduled_run_is_not_repeated_unless_the_line_says_so() {
     shows(
         &check(&format!("on schedule: {steps}"), "--set only-fault=crash"),
         1,
-        &["Nothing repeats the run"],
+        &["The failed run is not repeated"],
     );
     shows(
         &check(
@@ -371,7 +371,7 @@ fn three_units_of_work_can_miss_each_other_in_a_circle() {
     shows(
         &check(jobs, "--set only-fault=none"),
         1,
-        &["C has acted on `c` without B's change"],
+        &["C has acted on a value of `c` that does not include B's change"],
     );
 }
 
@@ -383,7 +383,7 @@ fn an_old_copy_is_searched_with_three_workers() {
         &check(&copy, ""),
         1,
         &[
-            "after a newer read of `product`",
+            "after a more recent read of `product`",
             "3 workers",
             "read product and write index",
         ],
@@ -504,7 +504,7 @@ fn a_pass_names_its_blind_writes_and_the_next_command() {
         &check("on request: write a", ""),
         0,
         &[
-            "the writes of `a` build on no read",
+            "the writes of `a` are not computed from a read",
             "new my-job --application",
         ],
     );

@@ -201,7 +201,7 @@ fn the_choices_without_a_key_leave_a_safe_job_alone() {
 #[test]
 fn an_edit_that_leaves_a_violation_is_not_printed() {
     let job = "on request: lock; read row; write row; unlock; write copy in redis";
-    let text = shows(&check(job, ""), 1, &["No edit that was tried"]);
+    let text = shows(&check(job, ""), 1, &["None of the changes that Fencepost tried"]);
     assert!(!text.contains("if unchanged"), "{text}");
 }
 
@@ -310,7 +310,7 @@ fn a_stale_cache_is_fixed_with_a_lifetime() {
     shows(
         &check(jobs, ""),
         1,
-        &["fill cache with ttl", "can be stale until then"],
+        &["fill cache with ttl", "can be stale until it expires"],
     );
 }
 
@@ -335,7 +335,7 @@ fn a_withdrawal_debits_first_and_pays_from_an_outbox() {
         &[
             "--job 'on message: lock user; read balance; claim and write balance if unchanged and insert outbox; unlock user'",
             "--job 'on schedule with retry: lock user; skip if done; call pay with key; mark done; unlock'",
-            "let that job store it with `claim`",
+            "the second job must store it with `claim`",
         ],
     );
     let storing = "on schedule with retry: lock user; skip if done; call pay with key; claim and insert responses; unlock";
@@ -401,7 +401,7 @@ fn a_limit_never_lets_an_unchecked_fix_be_printed() {
         let options = format!("--max-states {states}");
         match fix_of(job, &options) {
             Some(fix) => shows(&check(&fix, &options), 0, &[]),
-            None => shows(&check(job, &options), 1, &["A limit ended the search"]),
+            None => shows(&check(job, &options), 1, &["The search for a fix stopped at a limit"]),
         };
     }
 }

@@ -169,7 +169,7 @@ fn expectations_of_jobs_are_saved_and_checked() {
     shows(
         &run(&["--save-expect"]),
         0,
-        &["A violation is now expected"],
+        &["The file now expects a violation"],
     );
     shows(
         &run(&[]),
@@ -254,7 +254,7 @@ fn a_named_lock_says_which_faults_lose_it() {
     shows(
         &fencepost(&["check", "--job", OUTBOX, "--set", "ttl=3"]),
         2,
-        &["belongs to a lock"],
+        &["durations are settings of a lock"],
     );
 }
 
@@ -294,7 +294,7 @@ fn a_lock_that_is_lost_without_a_fault_counts_under_any_faults() {
         shows(
             &check(job, &options("45s", faults)),
             1,
-            &["your lock fails at these durations"],
+            &["with these durations your lock can be lost"],
         );
     }
     shows(&check(job, &options("5s", "none")), 0, &[]);
@@ -359,7 +359,7 @@ fn an_accepted_violation_that_needs_no_fault_gets_a_warning() {
     shows(
         &check("on schedule: call mail", options),
         1,
-        &["accepted duplicate-effect needs no fault"],
+        &["accept duplicate-effect, but it can happen without any fault"],
     );
     shows(&check(OUTBOX, options), 0, &[]);
 }

@@ -64,7 +64,7 @@ fn a_proof_for_many_workers_says_how_many_it_has_covered() {
     shows(
         &check(ledger, "--clients 8 --max-states 5000"),
         3,
-        &["It has covered up to 4 workers"],
+        &["The search finished for up to 4 workers"],
     );
 }
 
@@ -101,6 +101,6 @@ fn the_verbose_report_lists_the_searches() {
 fn an_edit_whose_proof_is_cut_off_is_not_called_useless() {
     let job = "on schedule: lock; skip if done; call mail; mark done; unlock";
     let output = check(job, "--clients 8 --max-states 20000");
-    shows(&output, 1, &["A limit ended the search for a fix"]);
-    assert!(!String::from_utf8_lossy(&output.stdout).contains("No edit"));
+    shows(&output, 1, &["The search for a fix stopped at a limit"]);
+    assert!(!String::from_utf8_lossy(&output.stdout).contains("None of the changes"));
 }

@@ -121,7 +121,7 @@ fn a_mistake_gets_one_error_with_its_place_and_a_suggestion() {
         (
             "on request: read a; skip if balance too low",
             29,
-            "a condition needs no step",
+            "a condition does not need its own step",
         ),
         ("on message: skip if locked", 21, "`try lock`"),
         ("on request: read a for update", 20, "`read a and write a`"),

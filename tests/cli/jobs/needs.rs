@@ -174,7 +174,7 @@ fn a_version_test_that_matches_no_row_must_roll_back_the_claim() {
             "If `write credit if unchanged` does not match a row, roll back",
             "Every change of `credit`, in any code, must increment its version",
             "Identify a message",
-            "`claim` must insert the id under a unique key",
+            "`claim` must insert the id of the work into a deduplication table with a unique key",
             "have it redelivered",
         ],
     );
@@ -185,7 +185,7 @@ fn the_id_of_a_message_has_the_name_of_the_job() {
     passes_if(
         "on message: claim and decrement stock | on message: claim and insert invoices",
         "",
-        &["Identify a message by the job's name plus the sender's id"],
+        &["Identify a message by the job's name plus the message id that the sender has set"],
     );
 }
 
@@ -196,7 +196,7 @@ fn an_idempotency_key_has_the_number_of_the_step() {
         "",
         &[
             "plus the number of the step",
-            "the consumers of `event` must ignore repeats too",
+            "the consumers of `event` must ignore duplicates too",
         ],
     );
 }
@@ -234,11 +234,11 @@ fn other_steps_have_their_conditions() {
         ),
         (
             "on request: lock in database; read row; write row; unlock",
-            "do not let a pooler share",
+            "do not let a connection pooler share",
         ),
         (
             "on request: lock; write row with token; unlock",
-            "Store the lock's token in `row`",
+            "Store the lock's fencing token in `row`",
         ),
         (
             "on schedule: claim and insert ledger",
@@ -266,7 +266,7 @@ fn other_steps_have_their_conditions() {
         ),
         (
             "on request: read pending a and set a | on request: delete a",
-            "`read pending` must still find a pending row after `delete a`",
+            "After `delete a`, a row that still needs work must still match the query that `read pending`",
         ),
         (
             "on request: insert outbox | on schedule with retry: publish event with key",

@@ -160,7 +160,7 @@ fn a_drawing_of_jobs_explains_its_symbols() {
     let (own, _) = drawings(WITHDRAWAL, "", "lost-update");
     let text = plain(&own);
     for words in [
-        "fault request answer acts as holder",
+        "fault request response believes it holds the lock",
         "v0 is the first value of a row",
     ] {
         assert!(text.contains(words), "{words}: {text}");

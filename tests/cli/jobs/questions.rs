@@ -8,12 +8,12 @@ fn a_restatement_is_a_question_and_never_the_fix() {
     for (jobs, question, restated) in [
         (
             "on schedule: try lock; read orders; call ship with key; write orders if unchanged; unlock",
-            "Does the job skip once `write orders if unchanged` is done?",
+            "Does the job skip its work once `write orders if unchanged` is done?",
             "read pending orders",
         ),
         (
             "on message: lock in database; read incidents; insert incidents; unlock",
-            "Does the job skip once `insert incidents` is done? If so, the check passes",
+            "Does the job skip its work once `insert incidents` is done? If so, the check passes",
             "read pending incidents",
         ),
         (
@@ -23,7 +23,7 @@ fn a_restatement_is_a_question_and_never_the_fix() {
         ),
         (
             "on message: lock; read orders; write orders; unlock",
-            "Does the job skip once `write orders` is done?",
+            "Does the job skip its work once `write orders` is done?",
             "read pending orders; write orders",
         ),
         (

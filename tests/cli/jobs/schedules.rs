@@ -35,7 +35,7 @@ fn a_saved_schedule_has_the_users_steps_and_runs() {
     ] {
         assert!(schedule.contains(entry), "{schedule}");
     }
-    shows(&run_text(&schedule, &[]), 1, &["A passes `skip if done`"]);
+    shows(&run_text(&schedule, &[]), 1, &["A finds no deduplication record at `skip if done`"]);
     shows(
         &run_text(&schedule, &["--property", "lost-work"]),
         0,
@@ -68,13 +68,13 @@ fn a_schedule_that_stops_early_is_continued_without_faults() {
 #[test]
 fn a_mistake_in_a_path_gets_an_error_that_names_it() {
     for (path, message) in [
-        (&["A: lock"][..], "no worker starts"),
+        (&["A: lock"][..], "does not start any worker"),
         (&["lock"], "needs a worker and a step"),
         (&["B: starts job 1"], "the next worker to start is A"),
         (&["A: starts job 2"], "no such job"),
         (
             &["A: starts job 1", "B: starts the same work as A"],
-            "cannot have the same request",
+            "cannot handle the same request",
         ),
         (
             &["A: starts job 1", "A: write row"],
@@ -125,5 +125,5 @@ fn a_schedule_of_release_0_12_numbers_its_late_request_after_two_workers() {
         "on request: lock; read a; write b; unlock",
         "on request: write a",
     ];
-    shows(&run(&jobs, &path), 1, &["under a newer grant"]);
+    shows(&run(&jobs, &path), 1, &["after a later acquisition of the lock"]);
 }

@@ -29,7 +29,7 @@ fn invalid_arguments_give_one_error_with_the_allowed_values() {
         (&["study-guide"], &["a sweep needs an axis", "ttl=1..40"]),
         (
             &["pause=1..2", "ttl=1..2", "servers=1..3"],
-            &["one axis or two", "servers"],
+            &["at most two axes", "servers"],
         ),
         (
             &["ttl=1..2", "lock.ttl=3..4"],
@@ -37,7 +37,7 @@ fn invalid_arguments_give_one_error_with_the_allowed_values() {
         ),
         (&["rounds=1..2", "A.rounds=3..4"], &["both axes set"]),
         (&["ttl=9..3"], &["empty", "3..9"]),
-        (&["ttl=1..9..0"], &["a step is a whole number from 1"]),
+        (&["ttl=1..9..0"], &["a step must be a whole number of at least 1"]),
         (
             &["servers=0..5"],
             &["`lock.servers` is a whole number from 1 to 64"],
@@ -68,7 +68,7 @@ fn invalid_arguments_give_one_error_with_the_allowed_values() {
         ),
         (
             &["ttl=1..2", "--set", "lock.ttl=3"],
-            &["set as well as swept"],
+            &["both set with --set and used as an axis"],
         ),
         (
             &["ttl=1..2", "study-guide", "no-expiry"],

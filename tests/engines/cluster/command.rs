@@ -103,7 +103,7 @@ fn assert_single_process_report(processes: usize, arguments: &[&str], expected: 
             (code(&other), stdout(&other).as_str()),
             (Some(expected), "")
         );
-        assert!(stderr(&other).contains("process 0 has the report"));
+        assert!(stderr(&other).contains("process 0 prints the report"));
     }
 }
 

@@ -107,7 +107,7 @@ fn a_lock_without_grants_has_holders_and_no_leases() {
                 [client.host]\ncopies = 2\ncode = '''\nwait any\ntake: if not lock.take\n        stop\n\
                 hold\nwait 8s\ndrop\nstop\n'''\n";
     let strip = strip(&model(text), Property::BeliefOverlap);
-    let [first, second] = ["A", "B"].map(|it| place(&strip, it, "acts as holder"));
+    let [first, second] = ["A", "B"].map(|it| place(&strip, it, "believes it holds the lock"));
     assert!(second.0 - first.0 > 500.0 && second.0 < first.1);
     assert!(strip.contains(">6 s<") && !strip.contains("data-period=\"lease"));
     assert!(!strip.contains("not to scale"));

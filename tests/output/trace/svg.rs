@@ -98,7 +98,7 @@ fn messages_are_arrows_from_lane_to_lane() {
     let to_redis = shapes(&picture, "data-arrow", "request").len()
         + shapes(&picture, "data-arrow", "in flight").len();
     assert!(requests >= 4 && to_redis >= requests, "{requests}");
-    assert!(shapes(&picture, "data-arrow", "answer").len() >= 4);
+    assert!(shapes(&picture, "data-arrow", "response").len() >= 4);
 }
 
 #[test]
@@ -244,13 +244,13 @@ fn counterexample_picture(model: &fencepost_loader::Model, property: Property) -
 #[test]
 fn reads_and_writes_show_their_tokens() {
     let off = counterexample_picture(&study_guide(Fencing::Off), Property::StaleOverwrite);
-    assert_eq!(tokens(&off, "read under that token"), ["1", "2"]);
-    assert_eq!(tokens(&off, "write under that token"), ["2", "1"]);
-    assert_has_row(&off, &["A: reads", "read under token 1"]);
-    assert_has_row(&off, &["B: writes", "write under token 2"]);
+    assert_eq!(tokens(&off, "read with that fencing token"), ["1", "2"]);
+    assert_eq!(tokens(&off, "write with that fencing token"), ["2", "1"]);
+    assert_has_row(&off, &["A: reads", "read with token 1"]);
+    assert_has_row(&off, &["B: writes", "write with token 2"]);
     assert_has_row(&off, &["A: writes", "token 1 overwrites token 2"]);
     let on = counterexample_picture(&study_guide(Fencing::On), Property::LostUpdate);
-    assert_eq!(tokens(&on, "write under that token"), ["1", "2"]);
+    assert_eq!(tokens(&on, "write with that fencing token"), ["1", "2"]);
 }
 
 #[test]
@@ -261,9 +261,9 @@ fn the_same_schedule_with_fencing_shows_why_the_write_is_refused() {
     let diagram = svg::Diagram::of(&trace, None, "");
     assert_has_row(
         &diagram.svg,
-        &["refused: token 1 < bar 2", "write under token 1"],
+        &["refused: token 1 < bar 2", "write with token 1"],
     );
-    assert_eq!(tokens(&diagram.svg, "write under that token"), ["2"]);
+    assert_eq!(tokens(&diagram.svg, "write with that fencing token"), ["2"]);
     assert!(
         diagram
             .svg
@@ -288,7 +288,7 @@ fn a_message_has_the_token_under_which_it_was_sent() {
         .strip("", svg::WIDTH)
         .expect("a strip");
     assert_eq!(shapes(&strip, "data-period", "write in flight").len(), 2);
-    assert_has_row(&picture, &["A's write", "write under token 1"]);
+    assert_has_row(&picture, &["A's write", "write with token 1"]);
     assert_has_row(&picture, &["B's write", "token 2 overwrites token 1"]);
 }
 

@@ -347,6 +347,7 @@ impl<'a> History<'a> {
                     row.clone(),
                     format!("v{version}{}", origin.as_deref().unwrap_or_default()),
                 );
+                line.is_read_modify_write |= origin.is_some();
                 reads.extend(origin.map(|_| (row.clone(), version)));
                 self.versions[index + 1].insert(row.clone(), version);
                 made.insert(row, version);

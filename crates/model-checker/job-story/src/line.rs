@@ -72,6 +72,8 @@ pub struct Line {
     pub ends_attempt: bool,
     /// Whether the step has been executed, but its response never reaches the worker.
     pub is_response_lost: bool,
+    /// Whether the step writes a value that it has computed from an earlier read of the same row.
+    pub is_read_modify_write: bool,
     /// The properties that the state after this line violates.
     pub violated: Harms,
     /// The subject of a sentence about this line: "A", "A's retry" or "A's late request".
@@ -92,6 +94,7 @@ impl Line {
             cells: Vec::new(),
             ends_attempt: false,
             is_response_lost: false,
+            is_read_modify_write: false,
             violated: Harms::NONE,
             subject: names::worker(worker),
             phrase: String::new(),

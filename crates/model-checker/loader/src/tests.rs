@@ -58,7 +58,7 @@ fn all_toml_errors_are_reported_in_order() {
         [
             "2:1 unknown key `surmmary` in the model file",
             "4:7 `ttl` cannot be `-1.5`",
-            "5:8 nothing uses the parameter `rule`",
+            "5:8 the parameter `rule` is never used",
             "5:18 `rule.value` must be `on` or `off`, not the word `of`",
             "6:1 `none` cannot be the name of a parameter",
             "8:32 `adversary.pauses.length` must be `any` or a whole number from 1 to 10000, not 0",
@@ -84,7 +84,7 @@ fn invalid_partitions_and_delays_are_rejected() {
         ),
         (
             "[network]\npartition = { between = [\"worker\"], times = 1 }",
-            "3:1 this partition cannot cut any link",
+            "3:1 this partition would not disconnect anything",
         ),
         (
             "[network]\ndelay = \"any\"",
@@ -147,7 +147,7 @@ fn invalid_clocks_are_rejected() {
         ("jump = { times = 1 }", "`clock.jump` must say how far a clock can jump"),
         (
             "jump = { back = 1, times = \"any\" }",
-            "3:1 the number of clock jumps must be bounded",
+            "3:1 the number of clock jumps must have a limit",
         ),
     ] {
         assert!(found(clock).contains(expected), "{clock}: {}", found(clock));
@@ -216,7 +216,7 @@ fn invalid_copies_are_rejected() {
     assert!(found("copies = 9").contains("must be a whole number from 1 to 8"));
     assert!(found("copies = [\"A\", \"A\"]").contains("two clients have the name `A`"));
     assert!(found("copies = [{ length = 3 }]").contains("has no `name`"));
-    assert!(found("copies = [\"a b\"]").contains("must be a letter and up to 11 letters"));
+    assert!(found("copies = [\"a b\"]").contains("must be a letter followed by up to 11 letters"));
 }
 
 fn read(origin: &str, text: &str) -> ModelFile {

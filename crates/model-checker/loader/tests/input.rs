@@ -236,7 +236,7 @@ fn an_unclosed_string_is_reported_where_it_opens() {
         }
     }
     let unopened = MODEL.replacen("code = '''", "code =", 1);
-    assert_eq!(error(&unopened).0, "this is not TOML");
+    assert_eq!(error(&unopened).0, "this is not valid TOML");
 }
 
 #[test]
@@ -249,11 +249,11 @@ fn typographic_quotes_are_named() {
         ("'''", "’’’", (10, 8)),
         ("ttl\n'''", "ttl\n’’’", (17, 1)),
     ] {
-        let title = "typographic quotes do not delimit a string".to_string();
+        let title = "typographic quotes cannot start or end a string".to_string();
         assert_eq!(error(&MODEL.replace(straight, typographic)), (title, place));
     }
     let unclosed = MODEL.replace("lease\"", "lease");
-    assert_eq!(error(&unclosed).0, "this is not TOML");
+    assert_eq!(error(&unclosed).0, "this is not valid TOML");
 }
 
 #[test]
@@ -266,7 +266,7 @@ fn other_pasted_text_gets_one_error_that_names_it() {
         ("copies", "\u{200b}copies", invisible),
         ("is nobody", "is\u{2003}\u{2003}nobody", space),
         ("hold\n", "\u{200b}hold\u{200b}\n", invisible),
-        ("is nobody", "is “nobody”", "a quotation mark"),
+        ("is nobody", "is “nobody”", "quotation marks are not allowed in code"),
         ("owner", "größe", "`größe` has a letter that is not ASCII"),
         (
             "wait 1",

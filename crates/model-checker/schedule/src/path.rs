@@ -17,8 +17,8 @@ use fencepost_loader::Model;
 use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::{Event, Product, ProductState, TimeEvent, awaits_lost_call};
 use fencepost_semantics::property::CheckSet;
-use fencepost_trace::event_wordings;
 use fencepost_trace::time::{instant, title};
+use fencepost_trace::{event_wordings, former_wording};
 
 use crate::background::without_outcome;
 use crate::{Execution, time};
@@ -262,7 +262,9 @@ impl Walk {
         if entry.name == TIME_PASSES {
             return Ok(());
         }
-        let named = self.choices().find(|(_, name)| *name == entry.name);
+        let named = self.choices().find(|(_, name)| {
+            *name == entry.name || former_wording(program, name) == entry.name
+        });
         let Some((event, _)) = named else {
             let title = format!(
                 "at {}, the event {} cannot happen",

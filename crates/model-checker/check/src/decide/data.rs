@@ -89,10 +89,15 @@ impl Decided {
     pub(crate) fn storage_claim<'a>(&self, rows: &'a [StorageRow]) -> StorageClaim<'a> {
         let model = &self.plan.model;
         let verdict = |harm| self.properties.get(&PropertyId::from(harm));
-        if let Some(row) = HARMS
-            .into_iter()
-            .filter_map(verdict)
-            .find(|row| is_violated(row))
+        let harmful = rows
+            .iter()
+            .filter(|row| matches!(row.as_it_is, Cell::Violates(_)));
+        // The claim names what fails the check, so an accepted harm comes after every other harm. `false` sorts first.
+        let harmful = harmful.min_by_key(|row| row.conclusion != Conclusion::Fails);
+        let has_failing_row = harmful.is_some_and(|row| row.conclusion == Conclusion::Fails);
+        let violated = HARMS.into_iter().filter_map(verdict).filter(|row| is_violated(row));
+        if let Some(row) = violated.min_by_key(|row| !row.status.is_failure())
+            && (row.status.is_failure() || !has_failing_row)
         {
             return StorageClaim::Harmed(row.id);
         }
@@ -101,17 +106,11 @@ impl Decided {
             .filter(|harm| model.not_asked(*harm).is_none());
         let is_proved = asked.all(|harm| verdict(harm).is_some_and(PropertyResult::is_evidence));
 
-        let harmful = rows
-            .iter()
-            .filter(|row| matches!(row.as_it_is, Cell::Violates(_)));
         let open = rows
             .iter()
             .filter(|row| matches!(row.as_it_is, Cell::Undecided | Cell::Error));
-        // `false` sorts first, so a row that fails the check is preferred.
-        match harmful.min_by_key(|row| row.conclusion != Conclusion::Fails) {
-            Some(row) if !is_proved || row.conclusion == Conclusion::Fails => {
-                StorageClaim::HarmedIn(row)
-            }
+        match harmful {
+            Some(row) if !is_proved || has_failing_row => StorageClaim::HarmedIn(row),
             None if !is_proved => StorageClaim::Undecided,
             harmful => StorageClaim::Proved {
                 harmful,

@@ -6,6 +6,8 @@
 
 use std::ops::Deref;
 
+use fencepost_loader::{Model, SingleFault};
+
 use super::acceptance::{Acceptance, BlindWrite};
 use crate::plan::faults;
 use crate::table::storage::answer::{EarlyTable, StorageRow, StorageTable};
@@ -116,10 +118,12 @@ impl Decided {
         self.conclusion() != self.of_evidence
     }
 
-    /// Whether the check passes, and its model allows none of the faults that it could have.
+    /// Whether the check passes, and its model allows none of the faults that it could have. A fault that `only-fault` names counts
+    /// even if the model implements it as a message delay.
     pub fn passes_without_faults(&self) -> bool {
-        let program = &self.plan.model.program;
+        let Model { program, storage_faults, .. } = &self.plan.model;
         self.conclusion() == Conclusion::Holds
+            && storage_faults.only.is_none_or(|fault| fault == SingleFault::None)
             && faults::are_off(program)
             && faults::are_relevant(program)
     }

@@ -218,8 +218,8 @@ mod tests {
         let result = RuntimeError::of(&failure, &model).expect("it is the model's");
         let result = result.render(false);
         for words in [
-            "`line` holds 2 at most",
-            "raise the `at most` of its declaration",
+            "`line` is full: it holds 2 at most",
+            "increase the `at most` of its declaration",
         ] {
             assert!(result.contains(words), "{result}");
         }

@@ -211,7 +211,7 @@ fn an_unbounded_duration_is_an_error_at_its_place() {
     ] {
         let error = with_code(service, "s.ask").err().unwrap();
         assert!(
-            error.contains("a bound for this duration") && error.contains("test.toml:8:"),
+            error.contains("an upper limit for this duration") && error.contains("test.toml:8:"),
             "{error}"
         );
     }

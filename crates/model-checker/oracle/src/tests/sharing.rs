@@ -358,8 +358,8 @@ fn starvation_is_unknown_if_its_marks_do_not_fit() {
 #[test]
 fn misuse_of_a_shared_grant_is_one_error() {
     let declarations = [
-        ("r: shared grant", "excludes nobody"),
-        ("r: shared grant at most 0", "cannot have 0 permits"),
+        ("r: shared grant", "needs `at most` or `excluding`"),
+        ("r: shared grant at most 0", "cannot be limited to 0 holders"),
         ("r: shared grant excluding r", "cannot exclude itself"),
         ("r: shared grant excluding w", "`w` is not a lock"),
         (
@@ -372,7 +372,7 @@ fn misuse_of_a_shared_grant_is_one_error() {
         ),
         (
             "r: shared grant excluding w\nshared\n  w: grant",
-            "per server",
+            "stored on each server",
         ),
         (
             "r: queue of shared grant at most 2 at most 2",
@@ -382,18 +382,18 @@ fn misuse_of_a_shared_grant_is_one_error() {
     let statements = [
         ("r = caller", "cannot be assigned"),
         ("r[caller] = caller for 2", "cannot be assigned"),
-        ("refuse if r is nobody", "no single holder"),
-        ("revoke r", "one promise per client"),
-        ("push caller to w for 2", "only a shared grant"),
+        ("refuse if r is nobody", "cannot be used as one value"),
+        ("revoke r", "must say which holder"),
+        ("push caller to w for 2", "only grant a lease on a shared grant"),
         ("push caller to r for 0", "0 ticks"),
-        ("w = first of r", "no first member"),
+        ("w = first of r", "does not have a first member"),
         ("for each c in r\n    w = c", "cannot loop"),
     ];
     let locks = "w: grant\n  r: shared grant excluding w\n  t: grant per client";
     let clients = [
-        ("hold s.r[me]", "no such index"),
-        ("hold s.t[any client]", "nondeterministic"),
-        ("hold s.t", "which of these"),
+        ("hold s.r[me]", "fewer indexes"),
+        ("hold s.t[any client]", "a choice with `any`"),
+        ("hold s.t", "a table of locks"),
     ];
     let check = |service: &str, client: &str, expected| {
         let service = format!("state\n  {service}");

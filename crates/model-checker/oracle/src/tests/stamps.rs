@@ -209,7 +209,7 @@ fn what_zones_cannot_represent_is_refused() {
     for (code, cause) in [
         (
             "due = now\nloop\n  wait until now >= due\n  due = due + 1s",
-            "moved again and again",
+            "the same instant again and again",
         ),
         ("d = left of t\nwait d", "`left of` as a value"),
         ("wait until left of t < left of u", "`left of` as a value"),

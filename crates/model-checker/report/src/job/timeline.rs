@@ -37,15 +37,10 @@ pub(crate) fn folded(story: &Story, width: usize, height: usize) -> String {
     draw(story, shown, width) + &note.unwrap_or_default()
 }
 
-/// A counterexample under its title. If the timeline shows a version that is computed from another, a last line explains the notation.
+/// A counterexample under its title.
 pub(super) fn titled(story: &Story, timeline: &str, options: &ReportOptions) -> String {
-    let legend = if timeline.contains(" from v") {
-        wrapped(VERSIONS, "", "") + "\n"
-    } else {
-        String::new()
-    };
     format!(
-        "{}\n{timeline}{legend}\n",
+        "{}\n{timeline}\n",
         options.paint().bad(&ruled(&story.title()))
     )
 }
@@ -105,7 +100,7 @@ fn draw(story: &Story, (lines, marked): (Vec<&Line>, usize), width: usize) -> St
     let [text, rest] = [above, below]
         .map(|rows| String::from_iter(rows.iter().map(|row| wrapped_row(row, &widths))));
     let (marker, end) = (format!("<-- {}", story.finding.words), total(&widths));
-    if end + marker.len() < width {
+    let table = if end + marker.len() < width {
         let last = text.lines().last().map_or(0, textwrap::core::display_width);
         format!(
             "{}{} {marker}\n{rest}",
@@ -114,6 +109,11 @@ fn draw(story: &Story, (lines, marked): (Vec<&Line>, usize), width: usize) -> St
         )
     } else {
         format!("{text}{marker:>end$}\n{rest}")
+    };
+    if lines.iter().any(|line| line.is_read_modify_write) {
+        table + &textwrap::fill(VERSIONS, width) + "\n"
+    } else {
+        table
     }
 }
 

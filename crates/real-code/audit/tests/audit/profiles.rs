@@ -527,7 +527,7 @@ ttl = "{seconds}s"
             "(",
             "3: not a valid regular expression: unclosed group",
         ),
-        ("'", "\"", "3: this is not TOML"),
+        ("'", "\"", "3: this is not valid TOML"),
         ("acquire", "lock", "4: `op` must be"),
         ("}s", "s", "5: the braces do not match"),
         (text, "", "1: the profile has no rule"),

@@ -80,7 +80,7 @@ fn the_default_model_shows_the_refused_write() {
     assert!(fixed.contains("tolerated: belief-overlap") && !fixed.contains("violates stale"));
     let difference = difference(&chrome, "default");
     assert!(
-        difference.contains("its token is 1") && difference.contains("refused"),
+        difference.contains("its token is 1") && difference.contains("rejected"),
         "{difference}"
     );
 
@@ -162,7 +162,7 @@ fn a_timed_model_shows_its_fix_and_the_timer_that_decides() {
     let (_server, chrome) = open_counterexample(&arguments, "stale-overwrite");
     let drawing = chrome.text(&format!("{}.textContent", select(".own .diagram")));
     assert!(drawing.contains("62"), "{drawing}");
-    assert!(difference(&chrome, "timed").contains("refused"));
+    assert!(difference(&chrome, "timed").contains("rejected"));
     chrome.wait_for("document.body.innerText.includes('found: Always no-stale-overwrite')");
     assert!(!text(&chrome, ".main-flex-left").contains("Searching"));
 }

@@ -40,7 +40,7 @@ const HIDDEN_NAMES: &str = "(() => {
 
 /// For each arrow that arrives: its kind, the lane at its tip, and the text of the row there.
 const ARRIVALS: &str =
-    "[...own.querySelectorAll('[data-arrow=request] line, [data-arrow=answer] line')]
+    "[...own.querySelectorAll('[data-arrow=request] line, [data-arrow=response] line')]
     .map(line => {
         const [x, y] = [line.x2.baseVal.value, line.y2.baseVal.value];
         const lane = [...own.querySelectorAll('[data-lane]')]
@@ -185,7 +185,7 @@ fn a_long_timed_counterexample_with_messages_fits() {
     let model = "redis-single --variant defaults --set adversary.pauses=any";
     in_each_page(model, "lost-update", |chrome, _| {
         assert!(chrome.holds("document.querySelector('[data-bar=paused]')"));
-        assert!(chrome.holds("document.querySelector('[data-arrow=answer]')"));
+        assert!(chrome.holds("document.querySelector('[data-arrow=response]')"));
     });
 }
 
@@ -221,7 +221,7 @@ fn a_lasso_opens_on_its_violation() {
         assert_contains(&texts(chrome, ".diagram text"), "repeats forever");
         if page != "stateright" {
             let title = texts(chrome, "#judgement, .now");
-            assert_contains(&title, "for ever violates stuck-lock");
+            assert_contains(&title, "forever violates stuck-lock");
         }
     });
 }

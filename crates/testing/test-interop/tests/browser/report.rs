@@ -55,8 +55,8 @@ fn the_page_explains_the_violation_and_lists_the_writes() {
     }
     let writes = chrome.text("document.querySelector('.shown h3 + .scroll tbody').innerText");
     for wanted in [
-        "[0, 10), over since 10",
-        "[10, 20), live",
+        "[0, 10), ended at 10",
+        "[10, 20), still valid",
         "violates stale-overwrite",
     ] {
         assert!(writes.contains(wanted), "{wanted} in {writes}");
@@ -81,7 +81,7 @@ fn the_first_screen_has_the_closing_block_and_both_drawings() {
     chrome.open(&address);
     chrome.picture("report-fix");
     let block = chrome.text("document.querySelector('main > :first-child').innerText");
-    for wanted in ["FAILED", "Cause", "--fencing reads (checked)", "refused"] {
+    for wanted in ["FAILED", "Cause", "--fencing reads (checked)", "rejected"] {
         assert!(block.contains(wanted), "{wanted} in {block}");
     }
     for part in [

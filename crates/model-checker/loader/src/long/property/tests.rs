@@ -51,15 +51,15 @@ fn invalid_conditions_are_reported() {
         ("^C holds", "`C` is not known"),
         (
             "all c in worker: c.^token is none",
-            "has no variable `token`",
+            "does not have a variable `token`",
         ),
         ("^worker.token is none", "all c in worker"),
         ("all c in ^workr: c holds", "did you mean `worker`"),
         ("A at ^tak", "did you mean `take`"),
         ("A holds lock.^last", "is not a lock"),
-        ("A holds lock.owner[^2]", "not a constant index"),
+        ("A holds lock.owner[^2]", "a valid index of the lock"),
         ("^nobody holds", "not some c in client"),
-        ("^lock.last", "a counter, not yes or no"),
+        ("^lock.last", "a counter, not a `yes/no` value"),
         ("^lock.phase holds", "not a client"),
         (
             "^lock.last + 1 > lock.last",
@@ -123,7 +123,7 @@ fn invalid_property_tables_are_reported() {
 fn invalid_assertions_are_reported() {
     for (line, message) in [
         ("^assert", "takes one condition"),
-        ("assert ^1", "not yes or no"),
+        ("assert ^1", "not a `yes/no` value"),
         ("assert ^lock.take", "cannot call"),
         ("assert ^me holds", "[property.NAME]"),
         ("assert ^(any client) is me", "cannot use `any`"),
