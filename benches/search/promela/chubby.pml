@@ -1,4 +1,4 @@
-/* models/chubby.toml, variant pauses: no two clients act as holder.
+/* models/chubby.toml, variant pauses: two clients never both believe that they hold the lock.
    Threads have any pace, which covers pauses, and any request can be lost. The property reads no
    sequencer, so there is none. With DEFECT, a client works on in jeopardy. */
 #define N 3

@@ -1,4 +1,4 @@
-/* models/redis-single.toml, variant as-documented: no two clients act as holder.
+/* models/redis-single.toml, variant as-documented: two clients never both believe that they hold the lock.
    A message takes one tick. Clients have any pace, which covers pauses. A client's number stands
    for its random value, since its messages keep their order. With DEFECT, it ignores the time. */
 #define TTL SIZE

@@ -85,7 +85,7 @@ class FencepostJob implements Cloneable {
         serve(() -> useLock.run(this));
     }
 
-    /** Acts as holder until the work is done, or drop is called. */
+    /** Runs the critical section until the work is done, or drop is called. */
     void run() throws Exception {
         run(() -> true);
     }
@@ -111,7 +111,7 @@ class FencepostJob implements Cloneable {
         }
     }
 
-    /** Stops acting as holder. Call it from any thread as soon as the library reports a lost lock. */
+    /** Leaves the critical section. Call it from any thread as soon as the library reports a lost lock. */
     synchronized void drop() {
         isLeader = false;
         if (holding.getCount() > 0) {

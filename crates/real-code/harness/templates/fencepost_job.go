@@ -133,7 +133,7 @@ func (job *Job) say(line string) {
 	fmt.Println(job.prefix + line)
 }
 
-// Run acts as holder until the work is done, held ends, or Drop is called.
+// Run runs the critical section until the work is done, held ends, or Drop is called.
 func (job *Job) Run(held context.Context) error {
 	if deadline, ok := held.Deadline(); ok && time.Until(deadline) <= 0 {
 		return context.DeadlineExceeded
@@ -170,7 +170,7 @@ func (job *Job) Run(held context.Context) error {
 	return job.Write(held, value+job.Name)
 }
 
-// Drop stops acting as holder. It suits a library that reports a lost lock by a callback.
+// Drop leaves the critical section. It suits a library that reports a lost lock by a callback.
 func (job *Job) Drop() {
 	if drop, ok := job.drop.Load().(func()); ok {
 		drop()

@@ -79,7 +79,7 @@ export class Job {
   }
 
   /**
-   * Acts as holder until the work is done, or `drop` is called.
+   * Runs the critical section until the work is done, or `drop` is called.
    * @param {object} options
    * @param {AbortSignal} [options.lost] Ends the work too.
    * @param {number} [options.until] The value of `performance.now()` at which the lock ends.
@@ -112,7 +112,7 @@ export class Job {
   }
 
   /**
-   * Stops acting as holder. Call it as soon as the library reports a lost lock.
+   * Leaves the critical section. Call it as soon as the library reports a lost lock.
    * @type {() => void}
    */
   drop = () => {

@@ -80,7 +80,7 @@ class Job:
     def run(
         self, is_held: Callable[[], object] = lambda: True, until: float | None = None, token: int | None = None
     ) -> None:
-        """Acts as holder until the work is done, `drop` is called, or `time.monotonic()` reaches `until`.
+        """Runs the critical section until the work is done, `drop` is called, or `time.monotonic()` reaches `until`.
 
         `is_held` is asked just before the write. The store refuses a fencing `token` that is older than another.
         """
@@ -108,7 +108,7 @@ class Job:
                 self.write(value + self.name, token)
 
     def drop(self) -> None:
-        """Stops acting as holder. Call it from any thread as soon as the library reports a lost lock."""
+        """Leaves the critical section. Call it from any thread as soon as the library reports a lost lock."""
         with self._changed:
             if self._is_holding:
                 self._say("drop")

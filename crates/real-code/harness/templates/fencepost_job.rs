@@ -144,7 +144,7 @@ impl Job {
         self.state().on_cancel = Some(Box::new(cancel));
     }
 
-    /// Acts as holder until the work is done, `stop` is called, or `until` is reached.
+    /// Runs the critical section until the work is done, `stop` is called, or `until` is reached.
     /// The store refuses a fencing token that is older than another.
     pub fn run(&self, until: Option<Instant>, token: Option<u64>) -> Result<()> {
         let is_in_time = || until.into_iter().all(|it| Instant::now() < it);
@@ -172,7 +172,7 @@ impl Job {
         })
     }
 
-    /// Stops acting as holder. Call it from any thread as soon as the library reports a lost lock.
+    /// Leaves the critical section. Call it from any thread as soon as the library reports a lost lock.
     pub fn stop(&self) {
         let mut state = self.state();
         if std::mem::take(&mut state.is_holding) {
