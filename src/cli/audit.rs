@@ -229,8 +229,11 @@ impl Audit {
                 }
             };
             if earlier.is_some() {
-                return Err("`--time-zone` is given twice for the same files; write FILE=ZONE \
-                     for each file that has a different time zone".to_owned());
+                return Err(
+                    "`--time-zone` is given twice for the same files; write FILE=ZONE \
+                     for each file that has a different time zone"
+                        .to_owned(),
+                );
             }
         }
         Ok(())
@@ -266,8 +269,7 @@ impl Audit {
     /// The failure for a timeout. It does not have any verdicts, because an incomplete history can
     /// show false findings.
     fn timed_out(&self) -> Failure {
-        let reason =
-            "The time limit was reached before any property had a result. Increase --timeout, \
+        let reason = "The time limit was reached before any property had a result. Increase --timeout, \
              or audit a shorter period";
         let block =
             Block::new(Conclusion::Unknown, reason).with_commands([without_option("--timeout")]);

@@ -142,7 +142,9 @@ impl Export {
             .filter_map(selected)
             .filter(|id| !is_liveness(id))
         {
-            let advice = format!("`{id}` must be exported separately; run the command with only --property {id}");
+            let advice = format!(
+                "`{id}` must be exported separately; run the command with only --property {id}"
+            );
             if plan.asked_by_name {
                 return Err(CliError::invalid(advice));
             }

@@ -96,7 +96,9 @@ impl New {
             }
             Some((name, text)) => {
                 files.push((Path::new(name), text));
-                format!("Created {name}, which the worker uses to communicate with `fencepost test`\n")
+                format!(
+                    "Created {name}, which the worker uses to communicate with `fencepost test`\n"
+                )
             }
         };
         files.push((&path, &text));

@@ -82,7 +82,10 @@ impl Inputs {
                 self.conflict(file, purpose)
             };
             if let Some(cause) = cause {
-                return Err(write::error(output, &(cause + "; choose another name for the output")));
+                return Err(write::error(
+                    output,
+                    &(cause + "; choose another name for the output"),
+                ));
             }
             existing.extend(place.is_file().then(|| place.clone()));
             taken.push(place);

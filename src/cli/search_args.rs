@@ -322,7 +322,9 @@ pub(super) fn time_limit(text: &str) -> Result<Duration, String> {
 
 pub(super) fn at_least_one(text: &str) -> Result<u64, String> {
     match text.parse() {
-        Ok(0) => Err("the limit must be at least 1; to have no limit, leave the option out".to_string()),
+        Ok(0) => {
+            Err("the limit must be at least 1; to have no limit, leave the option out".to_string())
+        }
         Ok(number) => Ok(number),
         Err(error) => Err(format!("{error}")),
     }

@@ -97,7 +97,9 @@ fn message(
         violated,
     } = progress;
     if planned == 0 {
-        return activity.unwrap_or("running each copy of the program alone").to_owned();
+        return activity
+            .unwrap_or("running each copy of the program alone")
+            .to_owned();
     }
     let failures = counted(violated + unconfirmed, "failure");
     let mut text = format!(

@@ -136,7 +136,8 @@ fn entry(topic: &Topic) -> String {
             topic.field("section")
         ),
         Kind::TestFault if topic.field("length") == "long" => {
-            meaning + ". In the test of an application, the fault lasts until another copy of \
+            meaning
+                + ". In the test of an application, the fault lasts until another copy of \
                  the program can finish the work."
         }
         Kind::SeededFault | Kind::TestFault => meaning + ".",

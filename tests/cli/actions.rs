@@ -184,7 +184,11 @@ fn a_cause_names_the_action_that_need_not_happen() {
     shows(
         &output,
         1,
-        &["no fault", "The action `collect`", "is optional, and never happens"],
+        &[
+            "no fault",
+            "The action `collect`",
+            "is optional, and never happens",
+        ],
     );
 }
 

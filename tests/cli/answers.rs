@@ -194,11 +194,7 @@ fn a_stopped_search_names_the_harm_that_it_tolerates() {
 #[test]
 fn the_legend_of_a_bounded_proof_claims_no_more() {
     let output = run("check --fencing reads --set pause=3 --verbose");
-    shows(
-        &output,
-        0,
-        &["are proved only within the listed bounds"],
-    );
+    shows(&output, 0, &["are proved only within the listed bounds"]);
 }
 
 #[test]

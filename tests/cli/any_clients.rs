@@ -51,7 +51,10 @@ fn bad_numbers_and_unlike_clients_are_errors() {
             "check --set client.A.rounds=1 --clients 3",
             "the clients are not identical",
         ),
-        ("explore --clients any", "only `check` accepts `any` as the number"),
+        (
+            "explore --clients any",
+            "only `check` accepts `any` as the number",
+        ),
     ] {
         let (code, text) = run(line);
         assert!(code == 2 && text.contains(message), "{line}: {text}");

@@ -347,7 +347,11 @@ fn an_unknown_election_names_the_options_that_decide_it() {
             "may both believe",
         ),
         (&format!("{zones} {restart}"), 0, "loading.the.config"),
-        ("--time-zone=c.log=UTC", 2, "c.log, which is not one of the files to audit"),
+        (
+            "--time-zone=c.log=UTC",
+            2,
+            "c.log, which is not one of the files to audit",
+        ),
         ("--time-zone=UTC --time-zone=+01:00", 2, "given twice"),
         ("--restart=(", 2, "unclosed group"),
     ] {

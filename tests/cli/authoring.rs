@@ -388,7 +388,11 @@ fn an_invalid_parameter_override_is_an_error() {
         ("ttl=no", &["`ttl` must be a whole number", "--set:1:5"]),
         (
             "ttl=99999",
-            &["99999 is too large", "a number must be between", "get-then-del.toml"],
+            &[
+                "99999 is too large",
+                "a number must be between",
+                "get-then-del.toml",
+            ],
         ),
         (
             "script=3",

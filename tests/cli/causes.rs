@@ -118,7 +118,10 @@ fn a_writer_without_a_grant_is_named() {
         shows(
             &output,
             1,
-            &["`acquire` is rejected at", "writes without holding the lock."],
+            &[
+                "`acquire` is rejected at",
+                "writes without holding the lock.",
+            ],
         );
     }
 }

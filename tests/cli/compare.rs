@@ -136,7 +136,9 @@ fn a_further_step_is_no_difference() {
     let model = model.replacen("\n    if changed", "\n           if changed", 1);
     let same = replay(&model, "--variant unfenced --compare other");
     assert!(
-        same.contains("can still happen with the same outcomes, and stale-overwrite is still violated."),
+        same.contains(
+            "can still happen with the same outcomes, and stale-overwrite is still violated."
+        ),
         "{same}"
     );
 }
@@ -215,8 +217,7 @@ fn a_timed_schedule_keeps_its_times() {
     let options = "--variant short --property belief-overlap --compare";
     let longer = replay(TIMED, &format!("{options} long"));
     assert!(
-        longer
-            .contains("A's lease has not ended at 90 s, where the replay stops. A search proves"),
+        longer.contains("A's lease has not ended at 90 s, where the replay stops. A search proves"),
         "{longer}"
     );
     let same = replay(TIMED, &format!("{options} patient"));
@@ -266,7 +267,10 @@ fn a_comparison_that_cannot_work_is_an_error_with_a_way_out() {
         ),
         ("explore --compare nope", "its variants are `unfenced`"),
         ("check --compare ask", "use --variant"),
-        ("check --fencing off --compare ask", "apply to both configurations"),
+        (
+            "check --fencing off --compare ask",
+            "apply to both configurations",
+        ),
         ("check redlock no-expiry --compare fenced", "name one file"),
         (
             "check redlock --variant fenced --compare defaults",

@@ -272,7 +272,11 @@ fn the_report_on_etcd_states_its_cause_within_80_lines() {
 
 #[test]
 fn the_cause_quotes_the_statement_that_is_the_bug() {
-    assert_shown("marked-after-release", &[], &["A still has to run `db.mark`"]);
+    assert_shown(
+        "marked-after-release",
+        &[],
+        &["A still has to run `db.mark`"],
+    );
     assert_shown(
         "half-a-quorum",
         &[],

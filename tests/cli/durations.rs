@@ -295,7 +295,10 @@ fn a_number_beside_a_duration_is_an_omission() {
         check(
             time,
             3,
-            &["`2` has no unit", "this number counts steps, so it means 20 ms"],
+            &[
+                "`2` has no unit",
+                "this number counts steps, so it means 20 ms",
+            ],
         );
     }
     for time in ["limit * 2", "d / 2", "limit + 0", "limit * (1 + 2)"] {

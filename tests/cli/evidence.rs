@@ -75,7 +75,11 @@ fn a_write_that_never_runs_is_a_gap_until_its_fault_is_enabled() {
 #[test]
 fn a_marked_watchdog_is_a_gap_and_no_report_advises_the_mark() {
     let model = named("watchdog");
-    assert_check(&model, 3, &["this `indefinitely` can hide a lock that is never released"]);
+    assert_check(
+        &model,
+        3,
+        &["this `indefinitely` can hide a lock that is never released"],
+    );
     let unmarked = model.replace("loop indefinitely", "loop");
     let text = shows(&check_text(&unmarked, &["--verbose"]), 1, &["leaked-lock"]);
     assert!(!text.contains("indefinitely"), "{text}");

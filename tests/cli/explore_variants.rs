@@ -70,7 +70,11 @@ fn each_configuration_has_its_own_routes() {
         "{proved}"
     );
     assert!(page("/stateright/path/other").contains("no property \"other\""));
-    assert!(check(&server, "/fix/fix").unwrap().contains("did not find a fix"));
+    assert!(
+        check(&server, "/fix/fix")
+            .unwrap()
+            .contains("did not find a fix")
+    );
     assert!(check(&server, "/variant=x").unwrap().contains("no variant"));
 }
 

@@ -21,10 +21,18 @@ fn a_finding_that_may_be_intended_does_not_pass() {
             "only acquires the same lock again, add `under`",
         ),
         ("two-threads-hold", 1, "belief-overlap violated"),
-        ("delegated-write", 1, "this `under` does not start any work under the lock"),
+        (
+            "delegated-write",
+            1,
+            "this `under` does not start any work under the lock",
+        ),
         ("first-one-out-unlocks", 1, "is still working"),
         ("section-skips-its-wait", 3, "at `hold` (model.toml:"),
-        ("nested-without-end", 3, "runs `hold` again and again in a loop"),
+        (
+            "nested-without-end",
+            3,
+            "runs `hold` again and again in a loop",
+        ),
     ] {
         let model = model(&format!("soundness/{name}"));
         assert_report(&model, &[], code, phrase);
@@ -33,7 +41,12 @@ fn a_finding_that_may_be_intended_does_not_pass() {
         model("soundness/two-threads-hold"),
         ["--property=belief-overlap"],
     );
-    assert_report(&shared, &options, 1, "add `under` where a thread starts to use it");
+    assert_report(
+        &shared,
+        &options,
+        1,
+        "add `under` where a thread starts to use it",
+    );
 }
 
 #[test]

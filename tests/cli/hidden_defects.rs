@@ -488,7 +488,11 @@ fn margin_and_sweep_do_not_pass_if_the_shared_write_never_runs() {
         ),
         ("margin timed.toml pause", 3, "vacuous up to"),
         ("margin reached.toml ttl --from 4 --to 4", 0, "safe at 4"),
-        ("sweep reached.toml ttl=4..5", 0, "no checked property fails (2 cells)"),
+        (
+            "sweep reached.toml ttl=4..5",
+            0,
+            "no checked property fails (2 cells)",
+        ),
     ] {
         shows(&run_in(&directory, line), code, &[phrase]);
     }
@@ -567,7 +571,11 @@ fn the_first_line_names_the_targets_that_an_option_misses() {
     ] {
         let report = shows(&run_in(&directory, line), 0, &[]);
         assert!(
-            report.lines().next().unwrap().contains("NOT applied to worker"),
+            report
+                .lines()
+                .next()
+                .unwrap()
+                .contains("NOT applied to worker"),
             "{report}"
         );
     }

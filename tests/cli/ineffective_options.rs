@@ -74,7 +74,11 @@ fn the_ttl_of_a_lock_without_expiry_has_no_effect() {
         "sweep m.toml lock.ttl=1..3",
     ] {
         let output = run_in(&directory, &format!("{line} --property lost-update"));
-        shows(&output, 2, &["NO EFFECT, because `lock.expiry` takes precedence"]);
+        shows(
+            &output,
+            2,
+            &["NO EFFECT, because `lock.expiry` takes precedence"],
+        );
     }
     let chosen = run("check --set lock.expiry=never --set lock.ttl=3 --property lost-update");
     shows(&chosen, 0, &["NO EFFECT, because nothing"]);

@@ -47,7 +47,11 @@ const RECALLED: &str = "name = 'm'\n[service.lock]\ncode = '''\n\
 
 #[test]
 fn a_handler_at_any_pace_runs_eventually() {
-    assert_check(RECALLED, 0, &["handlers eventually process all their notifications"]);
+    assert_check(
+        RECALLED,
+        0,
+        &["handlers eventually process all their notifications"],
+    );
     assert_proved(RECALLED, "stuck-lock");
     let wrong = RECALLED.replace("if owner is caller", "if owner is not caller");
     assert_check(&wrong, 1, &["stuck-lock violated"]);

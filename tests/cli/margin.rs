@@ -94,7 +94,10 @@ fn pauses_and_delays_are_monotone() {
             )),
             "{text}"
         );
-        assert!(text.contains("A larger value only adds executions") && text.contains("The check at 2 s"));
+        assert!(
+            text.contains("A larger value only adds executions")
+                && text.contains("The check at 2 s")
+        );
     }
 }
 
@@ -164,7 +167,10 @@ fn invalid_arguments_name_the_cause() {
 fn a_rule_that_overrides_the_key_is_named() {
     let (_, text) =
         run("margin MODEL network.delay --set network.lock.delay=1ms --to 4ms --format json");
-    assert!(text.contains("`network.lock.delay` takes precedence"), "{text}");
+    assert!(
+        text.contains("`network.lock.delay` takes precedence"),
+        "{text}"
+    );
 }
 
 #[test]

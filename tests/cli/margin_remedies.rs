@@ -277,7 +277,9 @@ fn a_remedy_that_is_no_real_setting_says_so() {
     assert_says(
         &model,
         &arguments,
-        &format!("needs a change to the code, because the real system does not have the setting `{key}`"),
+        &format!(
+            "needs a change to the code, because the real system does not have the setting `{key}`"
+        ),
     );
     // The search goes on to the other duration.
     assert_says(&model, &arguments, "To prevent that, use ");

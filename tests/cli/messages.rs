@@ -27,7 +27,10 @@ fn an_error_quotes_no_option_that_was_not_typed() {
     for (command, words) in [
         ("check redis-single --fencing on", "name your storage too"),
         ("check --fencing of", "--fencing"),
-        ("margin study-guide pauses", "to vary the length of the pauses, use `pause`"),
+        (
+            "margin study-guide pauses",
+            "to vary the length of the pauses, use `pause`",
+        ),
     ] {
         let printed = shows(&run(command), 2, &[words]);
         assert!(!printed.contains("--> --set"), "{printed}");

@@ -60,7 +60,10 @@ fn invalid_options_give_the_same_error_in_every_subcommand() {
             &["--max-memory", "0"],
             "at least 1; to have no limit, leave the option out",
         ),
-        (&["--timeout", "0"], "at least 1; to have no limit, leave the option out"),
+        (
+            &["--timeout", "0"],
+            "at least 1; to have no limit, leave the option out",
+        ),
         (
             &["--engine", "plain", "--threads", "2"],
             "--engine plain does not support --threads",

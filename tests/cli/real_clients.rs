@@ -36,7 +36,10 @@ fn bad_options_are_refused_before_a_server_starts() {
         ("--lease 1ms", "from 100ms"),
         ("--server postgres --nodes 3", "only Redis"),
         ("--fork", "needs one command that runs Python"),
-        ("--workers 3 --workload long,short", "each of the 3 --workers"),
+        (
+            "--workers 3 --workload long,short",
+            "each of the 3 --workers",
+        ),
         ("--expect missing.toml", "cannot be read\n--> missing.toml"),
         ("--history run.jsonl", "--schedule"),
         ("--partition 0/8", "from 1/N to N/N"),

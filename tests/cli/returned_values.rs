@@ -54,7 +54,13 @@ fn a_number_that_can_be_none_gets_the_same_advice_with_and_without_a_test() {
 #[test]
 fn a_sum_with_the_answer_of_a_failed_call_asks_for_a_test() {
     let text = with_code(LOG, "n = log.position\nassert n + 1 <= 7");
-    assert_one_error(&text, &["`none` is used in an addition or a subtraction", "test `if x is none` first"]);
+    assert_one_error(
+        &text,
+        &[
+            "`none` is used in an addition or a subtraction",
+            "test `if x is none` first",
+        ],
+    );
 }
 
 #[test]

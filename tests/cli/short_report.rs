@@ -100,7 +100,8 @@ fn a_failing_invariant_is_listed_and_the_data_is_not_called_safe() {
 fn a_pass_hides_no_defect_that_it_tolerates() {
     let short_lease =
         "check --fencing reads --set lock.ttl=1 --set adversary.pauses=none --accept work-done";
-    let defect = "the lock has a tolerated defect: two clients both believe that they hold the lock";
+    let defect =
+        "the lock has a tolerated defect: two clients both believe that they hold the lock";
     shows(&run(short_lease), 0, &[defect]);
     let unrequired = manual::page("docs/examples/second.toml")
         .replace("[parameter]", "require = ['grant-overlap']\n[parameter]")

@@ -30,10 +30,7 @@ fn assert_safe(steps: &[&str]) {
 
 #[test]
 fn a_decrement_after_a_test_of_the_stock_can_oversell() {
-    let cause = [
-        "replaces that value",
-        "still writes based on the old value",
-    ];
+    let cause = ["replaces that value", "still writes based on the old value"];
     assert_check(&with_work(&["db.get-a", "db.add-to-a"]), 1, &cause);
     assert_stale(&["db.get-a", "db.add-to-copy"]);
     assert_stale(&["db.get-a", "send db.add-to-a"]);

@@ -207,7 +207,10 @@ fn a_pass_or_a_fix_without_pauses_says_so_beside_other_faults() {
     shows(
         &fixed,
         1,
-        &["--set fenced=true` (checked)", "With one pause added, no update is lost"],
+        &[
+            "--set fenced=true` (checked)",
+            "With one pause added, no update is lost",
+        ],
     );
 }
 
@@ -299,7 +302,8 @@ fn assert_table(is_meant: impl Fn(&str, &str) -> bool) {
                     None => error.contains("cannot be used with `--storage`"),
                     Some(passing) if passing.contains(&(*rule).into()) => code == 0,
                     Some(_) => {
-                        code == 1 && report.contains("(checked") || error.contains("does not give out fencing tokens")
+                        code == 1 && report.contains("(checked")
+                            || error.contains("does not give out fencing tokens")
                     }
                 };
                 assert!(is_right, "{command}\n{report}{error}");
@@ -371,7 +375,10 @@ fn a_fault_that_does_harm_fails_the_check_and_its_command_shows_the_harm() {
     let report = shows(
         &run(&format!("{command} --set only-fault=crash")),
         1,
-        &["The same job is done twice", "The holder pauses for up to 2 s safe"],
+        &[
+            "The same job is done twice",
+            "The holder pauses for up to 2 s safe",
+        ],
     );
     assert!(
         ["outside-call", "(line", "succeeds"]

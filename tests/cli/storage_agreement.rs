@@ -78,7 +78,8 @@ fn compare_fix(directory: &Path, line: &str, report: &str) -> Result<bool, Strin
         return Ok(false);
     };
     let (code, fixed) = outcome(&run_in(directory, &format!("{line} --fencing {rule}")));
-    let is_partial = report.contains("still fails") || report.contains("not every row of the table is safe");
+    let is_partial =
+        report.contains("still fails") || report.contains("not every row of the table is safe");
     if code != i32::from(is_partial) {
         return Err(format!("`{rule}` gives {code}\n{report}\n{fixed}"));
     }

@@ -252,13 +252,25 @@ fn a_row_says_that_it_leaves_out_progress_under_its_fault() {
 #[test]
 fn a_failure_does_not_name_an_accepted_violation_as_its_reason() {
     let output = run("check lease --storage sql --accept lost-update");
-    shows(&output, 1, &["The data is not safe: it writes twice if a write arrives late."]);
+    shows(
+        &output,
+        1,
+        &["The data is not safe: it writes twice if a write arrives late."],
+    );
 }
 
 #[test]
 fn a_pass_with_late_requests_is_not_called_a_pass_without_faults() {
-    let check = |fault| run(&format!("check lease --storage sql --fencing cas --set only-fault={fault}"));
-    shows(&check("late-request"), 0, &["passed within bounds without pauses"]);
+    let check = |fault| {
+        run(&format!(
+            "check lease --storage sql --fencing cas --set only-fault={fault}"
+        ))
+    };
+    shows(
+        &check("late-request"),
+        0,
+        &["passed within bounds without pauses"],
+    );
     shows(&check("none"), 0, &["without faults"]);
 }
 
@@ -424,7 +436,8 @@ fn a_job_that_is_sent_under_two_keys_pays_twice_in_either_order() {
 #[test]
 fn a_harm_without_a_fault_is_not_repeated_for_each_fault() {
     let long_job = "check lease --storage sql --set work=45s";
-    let hint = "To see which faults still cause a violation after the lock is fixed, use `--set ttl=90s`.";
+    let hint =
+        "To see which faults still cause a violation after the lock is fixed, use `--set ttl=90s`.";
     for (forgetful, rest) in [
         (true, "Any single fault"),
         (

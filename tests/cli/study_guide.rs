@@ -601,7 +601,13 @@ fn the_faults_that_the_guide_leaves_out_break_the_lock_itself() {
             "7.5",
             ["are exact never never", "run fast violated violated"],
         ),
-        ("8", ["leases are over never", "responds immediately violated violated"]),
+        (
+            "8",
+            [
+                "leases are over never",
+                "responds immediately violated violated",
+            ],
+        ),
     ] {
         let text = shows(&run(&format!("study {section}")), 0, &rows);
         let (_, command) = text.rsplit_once("fencepost ").unwrap();

@@ -146,7 +146,10 @@ fn invalid_options_are_errors_and_write_nothing() {
     let cases: [(&[&str], &str); 7] = [
         (&["--fencing", "on", "--trace-format", "svg"], "--property"),
         (&["--trace-out", "a.png"], "--trace-format"),
-        (&["--trace-out", "mine.txt/a.svg"], "a part of its path is a file"),
+        (
+            &["--trace-out", "mine.txt/a.svg"],
+            "a part of its path is a file",
+        ),
         (
             &["--trace-out", ".", "--trace-format", "svg"],
             "a directory",

@@ -43,7 +43,11 @@ fn a_request_for_another_lock_is_work() {
 fn a_request_for_the_lock_does_not_hide_the_later_work_of_a_remote_job() {
     let text =
         model("cli/models/remote-job").replace("work: under", "work: under\n      lock.release");
-    let error = error_at(&text, "work: under", "this `under` does not start any work under the lock");
+    let error = error_at(
+        &text,
+        "work: under",
+        "this `under` does not start any work under the lock",
+    );
     assert_check(&text, 3, &[&error, "belief-overlap unknown"]);
     let only_releases = text.replace(
         "      wait 1..9\ndone: drop\n",
@@ -82,7 +86,11 @@ fn an_under_without_effect_prevents_a_proof() {
         ("remote-job", "no client on the same node has a `hold`"),
     ] {
         let text = model(&format!("cli/models/{name}"));
-        let error = error_at(&text, "work: under", "this `under` does not start any work under the lock");
+        let error = error_at(
+            &text,
+            "work: under",
+            "this `under` does not start any work under the lock",
+        );
         assert_check(
             &text,
             3,

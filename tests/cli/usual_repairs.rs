@@ -176,7 +176,10 @@ fn a_lock_without_leases_gets_no_advice_about_them() {
         )
     };
     let advice = repair_of(&forgets("owner = caller"), "grant-overlap").unwrap();
-    assert_eq!(advice, "Store the grants on disk, so that they survive a restart.");
+    assert_eq!(
+        advice,
+        "Store the grants on disk, so that they survive a restart."
+    );
     let advice = repair_of(&forgets(LEASE), "grant-overlap").unwrap();
     assert!(
         advice.ends_with("until the length of one lease has passed."),

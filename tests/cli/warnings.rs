@@ -29,7 +29,11 @@ fn a_warning_is_in_every_format_and_fails_only_if_denied() {
             "::error file=model.toml",
         ),
         ("junit", "<testcase name=\"warnings\"", "type=\"warning\""),
-        ("markdown", "### Warnings", "The check fails because of --deny-warnings"),
+        (
+            "markdown",
+            "### Warnings",
+            "The check fails because of --deny-warnings",
+        ),
         ("html", "<strong>Warning:</strong>", "FAILED BY WARNINGS"),
         ("json", "\"kind\": \"code\"", "\"exit_code\": 1"),
     ] {

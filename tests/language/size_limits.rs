@@ -357,5 +357,9 @@ fn a_flood_of_errors_is_cut_short_with_a_notice() {
     let text = model("", &numbered(300, "refuse if unknown#\n  "), "");
     let errors = ModelFile::parse("large.toml", &text).map(drop).unwrap_err();
     assert_eq!(errors.len(), 101);
-    assert!(errors[100].title().starts_with("there are more than 100 errors"));
+    assert!(
+        errors[100]
+            .title()
+            .starts_with("there are more than 100 errors")
+    );
 }

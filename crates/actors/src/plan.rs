@@ -176,7 +176,8 @@ impl Plan {
         if tick / 10 * 10 != tick {
             return Err(Error(
                 "this drift would need a tick shorter than one nanosecond; use rounder durations \
-                 for the timers".to_owned(),
+                 for the timers"
+                    .to_owned(),
             ));
         }
         self.machine.settings.tick = Some(tick / 10);

@@ -399,8 +399,10 @@ fn obstacle<'a>(
             .as_deref()
             .unwrap_or("did not find an execution that can be replayed");
         Some((
-            format!("the fast search, which merges similar states, cannot decide it, and the exact \
-                 search {why}"),
+            format!(
+                "the fast search, which merges similar states, cannot decide it, and the exact \
+                 search {why}"
+            ),
             None,
         ))
     } else {

@@ -148,7 +148,10 @@ fn two_messages_can_mix_their_writes() {
     let text = shows(
         &check("on message: write file; write checksum", ""),
         1,
-        &["interleaved-writes: no fault", "one after another, in any order, cannot give this result"],
+        &[
+            "interleaved-writes: no fault",
+            "one after another, in any order, cannot give this result",
+        ],
     );
     let marked = text
         .lines()

@@ -201,7 +201,11 @@ fn the_choices_without_a_key_leave_a_safe_job_alone() {
 #[test]
 fn an_edit_that_leaves_a_violation_is_not_printed() {
     let job = "on request: lock; read row; write row; unlock; write copy in redis";
-    let text = shows(&check(job, ""), 1, &["None of the changes that Fencepost tried"]);
+    let text = shows(
+        &check(job, ""),
+        1,
+        &["None of the changes that Fencepost tried"],
+    );
     assert!(!text.contains("if unchanged"), "{text}");
 }
 
@@ -401,7 +405,11 @@ fn a_limit_never_lets_an_unchecked_fix_be_printed() {
         let options = format!("--max-states {states}");
         match fix_of(job, &options) {
             Some(fix) => shows(&check(&fix, &options), 0, &[]),
-            None => shows(&check(job, &options), 1, &["The search for a fix stopped at a limit"]),
+            None => shows(
+                &check(job, &options),
+                1,
+                &["The search for a fix stopped at a limit"],
+            ),
         };
     }
 }

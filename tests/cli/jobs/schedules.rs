@@ -35,7 +35,11 @@ fn a_saved_schedule_has_the_users_steps_and_runs() {
     ] {
         assert!(schedule.contains(entry), "{schedule}");
     }
-    shows(&run_text(&schedule, &[]), 1, &["A finds no deduplication record at `skip if done`"]);
+    shows(
+        &run_text(&schedule, &[]),
+        1,
+        &["A finds no deduplication record at `skip if done`"],
+    );
     shows(
         &run_text(&schedule, &["--property", "lost-work"]),
         0,
@@ -125,5 +129,9 @@ fn a_schedule_of_release_0_12_numbers_its_late_request_after_two_workers() {
         "on request: lock; read a; write b; unlock",
         "on request: write a",
     ];
-    shows(&run(&jobs, &path), 1, &["after a later acquisition of the lock"]);
+    shows(
+        &run(&jobs, &path),
+        1,
+        &["after a later acquisition of the lock"],
+    );
 }

@@ -37,7 +37,10 @@ fn invalid_arguments_give_one_error_with_the_allowed_values() {
         ),
         (&["rounds=1..2", "A.rounds=3..4"], &["both axes set"]),
         (&["ttl=9..3"], &["empty", "3..9"]),
-        (&["ttl=1..9..0"], &["a step must be a whole number of at least 1"]),
+        (
+            &["ttl=1..9..0"],
+            &["a step must be a whole number of at least 1"],
+        ),
         (
             &["servers=0..5"],
             &["`lock.servers` is a whole number from 1 to 64"],

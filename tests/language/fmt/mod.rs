@@ -312,7 +312,10 @@ fn missing_or_conflicting_inputs_are_errors() {
     let directory = directory(&[("notes.txt", "nothing")]);
     let cases: [(&[&str], &str); 3] = [
         (&["fmt", "nowhere"], "there is no such file or directory"),
-        (&["fmt", "."], "the directory does not contain any code to format"),
+        (
+            &["fmt", "."],
+            "the directory does not contain any code to format",
+        ),
         (
             &["fmt", "-", "notes.txt"],
             "cannot be combined with other paths",

@@ -268,7 +268,9 @@ impl<'a> Timeline<'a> {
             violated.remove(index);
             let workers = Vec::from_iter(self.world.ledger.workers());
             let names = self.plan.machine.settings.list(&workers);
-            self.add(format!("^ working at the same time: {names}")).time.clear();
+            self.add(format!("^ working at the same time: {names}"))
+                .time
+                .clear();
         }
         let text = match &self.world.failure {
             Some(Failure::Panic(_)) => "^ panics".to_owned(),

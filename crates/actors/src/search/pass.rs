@@ -472,7 +472,8 @@ impl Pass {
             self.has_stopped = true;
             return true;
         }
-        let full = "found too many messages in flight; limit the resends, or increase `max_in_flight`";
+        let full =
+            "found too many messages in flight; limit the resends, or increase `max_in_flight`";
         self.findings.exact_limit = exact.limit.or(exact.is_complete.then(|| full.to_owned()));
         false
     }

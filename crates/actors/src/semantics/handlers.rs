@@ -172,7 +172,9 @@ impl Handlers {
         for event in &reaction.effects.events {
             let is_lease = matches!(event.kind, Kind::Grant(_) | Kind::Renew(_) | Kind::Release);
             if servers.contains(&event.client) || (servers.contains(&event.actor) && !is_lease) {
-                return asymmetric("an event uses one of them as a client or a resource; list only servers");
+                return asymmetric(
+                    "an event uses one of them as a client or a resource; list only servers",
+                );
             }
         }
         let mut seen = vec![(actor, call.clone())];

@@ -51,7 +51,9 @@ impl BuiltIn {
         match self {
             Self::GrantOverlap => "two clients' leases overlap on one server",
             Self::DoubleGrant => "two clients have a quorum at the same time",
-            Self::TokenOrder => "a later grant's token is not higher than the token of an earlier grant",
+            Self::TokenOrder => {
+                "a later grant's token is not higher than the token of an earlier grant"
+            }
             Self::BeliefOverlap => "two clients are in the critical section at the same time",
             Self::StaleOverwrite => {
                 "a write is accepted under an older lease than an earlier write"

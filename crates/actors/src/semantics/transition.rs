@@ -336,7 +336,9 @@ impl Machine {
             Kind::Grant(length) | Kind::Renew(length) => {
                 let ticks_left = self.settings.limit("a lease", length)?;
                 if ticks_left.is_zero() {
-                    return invalid("a lease has a duration of zero; give its duration, or `Unlimited`");
+                    return invalid(
+                        "a lease has a duration of zero; give its duration, or `Unlimited`",
+                    );
                 }
                 let lease = Lease {
                     client,

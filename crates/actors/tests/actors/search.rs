@@ -194,7 +194,10 @@ fn a_mistake_gets_an_error() {
             plain().pauses([0], 1, SECOND / 2),
             "a pause of 500ms does not fit",
         ),
-        (plain().pauses(0..0, 1, SECOND), "`pauses` does not name any actor"),
+        (
+            plain().pauses(0..0, 1, SECOND),
+            "`pauses` does not name any actor",
+        ),
         (plain().crashes([1], 1), "`crashes` names Id(1)"),
         (plain().crashes([0], 1).lockstep([0]), "both name actor 0"),
         (plain().quorum(0), "the quorum is 0"),

@@ -68,8 +68,10 @@ impl Listing {
             json: content.json()?,
             legend: legend(content.has_bounded_proof()),
             time: match content.product.world.program.timing {
-                Some(_) => "The list of next steps shows only some of the possible delays. ×N \
-                     is the number of similar steps.",
+                Some(_) => {
+                    "The list of next steps shows only some of the possible delays. ×N \
+                     is the number of similar steps."
+                }
                 None => "A tick is the time a running client needs for one step of its program.",
             },
             ..Listing::default()

@@ -151,8 +151,12 @@ impl Design {
                     .flat_map(|position| job.blind_rows(position)),
             );
         }
-        (!blind.is_empty())
-            .then(|| format!("the writes of {} are not computed from a read", listed(blind, "and")))
+        (!blind.is_empty()).then(|| {
+            format!(
+                "the writes of {} are not computed from a read",
+                listed(blind, "and")
+            )
+        })
     }
 
     /// The properties that apply to the jobs.

@@ -75,7 +75,9 @@ fn step_as_row(jobs: &[Job], operation: &Operation) -> Option<Problem> {
 fn option_as_key(operation: &Operation) -> Option<Problem> {
     let key = operation.locked_key()?;
     problem(
-        format!("`{key}` would be read as the name of a lock, because `lock` does not take options"),
+        format!(
+            "`{key}` would be read as the name of a lock, because `lock` does not take options"
+        ),
         for_option_of_lock(key)?,
     )
 }
@@ -97,7 +99,9 @@ fn constant_row(jobs: &[Job], job: &Job, read: Position, row: &String) -> Option
         .filter(|position| *position > read && !changes(row));
     let dependent = job.at(later.find(relies_on_it)?);
     problem(
-        format!("no job changes `{row}`, so the check cannot test the steps that depend on reading it"),
+        format!(
+            "no job changes `{row}`, so the check cannot test the steps that depend on reading it"
+        ),
         format!(
             "`{dependent}` may depend on it. Use the same name for the row that is read and the \
              row that is changed, or add the job that changes `{row}`. Leave the read out only if \

@@ -222,8 +222,10 @@ fn in_order(job: &Job, position: Position) -> Option<Problem> {
             "write `read row` before it",
         ),
         _ if operation.uses_record() && job.trigger == Trigger::Request => problem(
-            format!("`{operation}` needs a deduplication record, which a job `on request` does not \
-                 have"),
+            format!(
+                "`{operation}` needs a deduplication record, which a job `on request` does not \
+                 have"
+            ),
             "if the same work can be attempted again, begin with `on message:` or `on schedule:`",
         ),
         _ => None,

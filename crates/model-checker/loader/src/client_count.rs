@@ -36,9 +36,9 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
             "the model has no clients",
             "there is no `[client.NAME]` table to apply this number to",
         );
-        return Err(
-            error.help(["if a parameter gives the number of processes, change that parameter with `--set`"])
-        );
+        return Err(error.help([
+            "if a parameter gives the number of processes, change that parameter with `--set`",
+        ]));
     }
     if is_any(entry) {
         // Some properties cannot be proved for any number of clients. They are checked in this model, which therefore needs a
@@ -76,7 +76,10 @@ fn set_copies(kinds: &mut [Entry], count: usize, entry: &Entry) -> Result<(), Sp
         [] => return Ok(()),
         [kind] => kind,
         [kind, other, ..] => {
-            let help = format!("set the number for one kind of client instead, such as `client.{}.copies`", kind.key);
+            let help = format!(
+                "set the number for one kind of client instead, such as `client.{}.copies`",
+                kind.key
+            );
             let label = format!("{} is a second kind of client", quoted(&other.key));
             return Err(not_identical(&other.key_place, label).help([help]));
         }
@@ -102,7 +105,8 @@ fn resize(list: &mut Vec<Node>, count: usize, kind: &str) -> Result<(), SpecErro
         return Ok(());
     };
     if let Some(other) = list.iter().find(|it| settings(it) != settings(&first)) {
-        let help = "give all clients the same settings, or add and remove clients in the model file";
+        let help =
+            "give all clients the same settings, or add and remove clients in the model file";
         let error = not_identical(&other.place, "this client differs from the first client");
         return Err(error.help([help]));
     }
@@ -138,9 +142,10 @@ fn settings(client: &Node) -> BTreeMap<&str, Meaning> {
 }
 
 fn not_identical(place: &Location, label: impl Into<String>) -> SpecError {
-    SpecError::at(place, "the clients are not identical", label)
-        .note("the number of clients can be set only if the model has one kind of client, and \
-             all its clients are identical")
+    SpecError::at(place, "the clients are not identical", label).note(
+        "the number of clients can be set only if the model has one kind of client, and \
+             all its clients are identical",
+    )
 }
 
 /// Finds a parameter from which `copies` is computed and which is also used elsewhere. Returns its name and the place of the other

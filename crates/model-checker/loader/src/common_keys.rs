@@ -30,8 +30,10 @@ pub(super) const SOURCE: Key = key("source", r#""where this comes from""#)
     .takes(words);
 
 pub(super) const REQUIRE: Key = key("require", r#"["stale-overwrite", "lost-update"]"#)
-    .about("The properties whose violation fails a check. Violations of other properties are \
-         only reported.")
+    .about(
+        "The properties whose violation fails a check. Violations of other properties are \
+         only reported.",
+    )
     .takes(|| json!({ "type": "array", "items": words(), "minItems": 1 }));
 
 pub(super) const ACCEPT: Key = key("accept", r#"["stale-overwrite", "false-rejection"]"#)
@@ -46,8 +48,10 @@ pub(super) const ACCEPT_WHEN: &[Key] = &[
         .about("The properties whose violation is accepted.")
         .takes(|| json!({ "type": "array", "items": words() })),
     key("when", r#"{ fencing = "cas" }"#)
-        .about("The violations are accepted only if the configuration has these settings. The \
-             keys are the same as for `--set`.")
+        .about(
+            "The violations are accepted only if the configuration has these settings. The \
+             keys are the same as for `--set`.",
+        )
         .takes(|| json!({ "type": "object" })),
 ];
 
@@ -56,17 +60,20 @@ pub(super) const TIME: Key = key("time", "[time]")
     .takes(|| table(times::KEYS, &["step"]));
 
 pub(super) const GAP: Key = key("gap", r#""1m""#)
-    .about("In a timed model, the shortest time from the end of a pause to the next pause of \
-         the same thread.")
+    .about(
+        "In a timed model, the shortest time from the end of a pause to the next pause of \
+         the same thread.",
+    )
     .takes(words);
 
 /// Unlike the other top-level keys, `format` cannot be overridden.
-pub(super) const FORMAT: Key<()> = key("format", "9")
-    .about("The version of the file format. A release of Fencepost that is older than this \
-         format rejects the file.");
+pub(super) const FORMAT: Key<()> = key("format", "9").about(
+    "The version of the file format. A release of Fencepost that is older than this \
+         format rejects the file.",
+);
 
-pub(super) const VARIANTS: Key<()> =
-    key("variant", "[[variant]]").about("Named sets of settings, each with the results that are expected for these settings.");
+pub(super) const VARIANTS: Key<()> = key("variant", "[[variant]]")
+    .about("Named sets of settings, each with the results that are expected for these settings.");
 
 pub(super) const VARIANT_NAME: Key<()> =
     key("name", r#""fenced""#).about("The name of the variant.");

@@ -70,7 +70,10 @@ fn evaluate(
     let value = evaluator.sum()?;
     match evaluator.tokens.first() {
         None => Ok(value),
-        Some(token) => Err(error(format!("{} is not expected at this place in the expression", quoted(token)))),
+        Some(token) => Err(error(format!(
+            "{} is not expected at this place in the expression",
+            quoted(token)
+        ))),
     }
 }
 
@@ -202,7 +205,12 @@ fn literal(text: &str) -> Result<Amount, EvalError> {
         return duration::parse(text).map(Amount::duration).map_err(error);
     }
     let number = Fraction::parse(text).map(Amount::Number);
-    number.ok_or_else(|| error(format!("{} is not a valid number, or is too large", quoted(text))))
+    number.ok_or_else(|| {
+        error(format!(
+            "{} is not a valid number, or is too large",
+            quoted(text)
+        ))
+    })
 }
 
 /// The length of the word at the start.
@@ -252,7 +260,10 @@ impl Evaluator<'_> {
             "(" => self.in_parentheses(),
             name if name.starts_with(|c: char| c.is_ascii_alphabetic()) => self.parameter(name),
             number if number.starts_with(|c: char| c.is_ascii_digit()) => literal(number),
-            sign => Err(error(format!("{} is not expected at this place in the expression", quoted(sign)))),
+            sign => Err(error(format!(
+                "{} is not expected at this place in the expression",
+                quoted(sign)
+            ))),
         }
     }
 

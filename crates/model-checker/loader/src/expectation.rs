@@ -95,9 +95,13 @@ pub(super) fn read(
         if let Some(reason) = model.and_then(|model| model.reason_to_skip(id)) {
             let title = format!("`{id}` does not apply to this variant");
             impossible.push(
-                SpecError::at(&entry.key_place, title, "a property that is not checked cannot have an expected result")
-                    .note(reason)
-                    .help([Help::new(Change::Remove, "leave it out", &[&entry.key])]),
+                SpecError::at(
+                    &entry.key_place,
+                    title,
+                    "a property that is not checked cannot have an expected result",
+                )
+                .note(reason)
+                .help([Help::new(Change::Remove, "leave it out", &[&entry.key])]),
             );
             return None;
         }

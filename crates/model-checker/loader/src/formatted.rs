@@ -196,12 +196,14 @@ pub fn files(path: &Path) -> Result<Vec<PathBuf>, SpecError> {
     let mut files = Vec::new();
     collect(path, &mut files).map_err(unreadable)?;
     if files.is_empty() {
-        return Err(SpecError::new("the directory does not contain any code to format")
-            .in_file(path.display().to_string())
-            .note(
-                "only `.lock` files, and model files (`.toml`) with services or clients, \
+        return Err(
+            SpecError::new("the directory does not contain any code to format")
+                .in_file(path.display().to_string())
+                .note(
+                    "only `.lock` files, and model files (`.toml`) with services or clients, \
                  contain code",
-            ));
+                ),
+        );
     }
     files.sort();
     Ok(files)

@@ -64,9 +64,13 @@ pub fn harms<'a>(properties: impl IntoIterator<Item = &'a PropertyId>) -> Harms 
 #[must_use]
 pub fn not_a_model() -> SpecError {
     SpecError::new("this command needs a model, and jobs cannot be turned into a model")
-        .note("only `check`, `explore` and `run` accept jobs, because a model cannot express \
-             the rule that decides whether a job is safe")
-        .help(["docs/examples/job-with-a-branch.toml shows how to write a job as an ordinary model"])
+        .note(
+            "only `check`, `explore` and `run` accept jobs, because a model cannot express \
+             the rule that decides whether a job is safe",
+        )
+        .help([
+            "docs/examples/job-with-a-branch.toml shows how to write a job as an ordinary model",
+        ])
 }
 
 pub(crate) const CLIENTS: &str = "clients";
@@ -87,8 +91,10 @@ const KEYS: &[Key] = &[
         .about("The jobs, each as a trigger and its steps.")
         .takes(|| array(words())),
     key(CLIENTS, "3")
-        .about("The number of workers. By default, Fencepost checks 2 workers, or as many as \
-             the jobs need, and then tries one more worker in a search with a small limit.")
+        .about(
+            "The number of workers. By default, Fencepost checks 2 workers, or as many as \
+             the jobs need, and then tries one more worker in a search with a small limit.",
+        )
         .takes(|| json!({ "type": "integer", "minimum": 2, "maximum": MAX_CLIENTS })),
     key(ONLY_FAULT, r#"["lost-lock", "crash"]"#)
         .about("The faults that can happen. By default, all faults can happen.")
@@ -114,8 +120,10 @@ const LOCK_KEYS: &[Key] = &[
 pub(crate) fn all_keys() -> Vec<Key> {
     let others = [
         key(LOCK, r#"{ model = "lease", set = { ttl = "30s" } }"#)
-            .about("The lock that the jobs really use. The report then says which faults make a \
-                 worker lose this lock.")
+            .about(
+                "The lock that the jobs really use. The report then says which faults make a \
+                 worker lose this lock.",
+            )
             .takes(|| json!({ "anyOf": [words(), table(LOCK_KEYS, &["model"])] })),
         common::FORMAT.takes(|| number(&FORMATS)),
         common::VARIANTS.takes(|| array(table(keys::VARIANT, &["name"]))),
@@ -268,7 +276,9 @@ pub(crate) fn design(fields: &Fields<'_>) -> Result<Design, SpecError> {
     if let Some(field) = fields.optional(ONLY_FAULT) {
         faults = named_faults(&field)?;
         if !faults.iter().all(|fault| possible.contains(fault)) {
-            return Err(field.error("includes `redelivery`, but that fault needs a job that runs `on message`"));
+            return Err(field.error(
+                "includes `redelivery`, but that fault needs a job that runs `on message`",
+            ));
         }
     }
     Ok(Design {

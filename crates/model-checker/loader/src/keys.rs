@@ -48,14 +48,18 @@ pub(super) const TOP: &[Key] = &[
     common::SUMMARY,
     common::SOURCE,
     key("bounds", r#"["at most 2 rounds for each client"]"#)
-        .about("The limits that the model assumes, each as a phrase. They turn every result of \
-             `proved` into `proved within bounds`.")
+        .about(
+            "The limits that the model assumes, each as a phrase. They turn every result of \
+             `proved` into `proved within bounds`.",
+        )
         .takes(|| array(words())),
     common::REQUIRE,
     common::ACCEPT,
     key("fair-polling", "true")
-        .about("For `starvation`, assume that a client that polls for the lock eventually gets \
-             it, if the lock becomes free again and again forever.")
+        .about(
+            "For `starvation`, assume that a client that polls for the lock eventually gets \
+             it, if the lock becomes free again and again forever.",
+        )
         .takes(boolean),
     key("limit", "[[limit]]")
         .about("The values that the real system accepts for the parameters.")
@@ -76,15 +80,19 @@ pub(super) const LIMIT: &[Key] = &[
 ];
 
 pub(super) const NETWORK: Key = key("network", "[network]")
-    .about("How messages are delivered (`delay`, `under-way`, `reorder`), for all services or \
+    .about(
+        "How messages are delivered (`delay`, `under-way`, `reorder`), for all services or \
          for one service. Which faults they can have (`loss`, `lost-answers`, `duplicates`), \
-         which can also be set for one operation. Whether the network can split (`partition`).")
+         which can also be set for one operation. Whether the network can split (`partition`).",
+    )
     .takes(any_table);
 
 pub(super) const PACE: Key = key("pace", r#""any""#)
-    .about("How long a step takes. By default, it takes at most one tick. With `any`, a step \
+    .about(
+        "How long a step takes. By default, it takes at most one tick. With `any`, a step \
          may be slow, and this does not count as a fault. With `lockstep`, it takes exactly one \
-         tick.")
+         tick.",
+    )
     .takes(|| one_of(Pace::ALL.map(Pace::word)));
 
 pub(super) const CRASH: Key = key("crash", "1")
@@ -97,19 +105,25 @@ pub(super) const RESTART: Key = key("restart", "1")
 
 const TABLES: &[Key] = &[
     key("parameter", "[parameter]")
-        .about("The constants of the model. Each is a number, a duration, `true` or `false`, or \
-             one word from a list.")
+        .about(
+            "The constants of the model. Each is a number, a duration, `true` or `false`, or \
+             one word from a list.",
+        )
         .takes(|| named(parameter())),
     key("storage", "[storage]")
         .about("How `--storage` replaces the model's own store.")
         .takes(|| table(crate::storage::table::KEYS, &[])),
     key("service", "[service.lock]")
-        .about("The services. A service is a group of servers that have the same variables and \
-             operations.")
+        .about(
+            "The services. A service is a group of servers that have the same variables and \
+             operations.",
+        )
         .takes(|| named(service_schema())),
     key("client", "[client.worker]")
-        .about("The kinds of clients and their code. A model whose services have actions does \
-             not need clients.")
+        .about(
+            "The kinds of clients and their code. A model whose services have actions does \
+             not need clients.",
+        )
         .takes(|| named(table(&client(None), &[]))),
     key("node", "[node.host]")
         .about("Variables that all clients on a node share.")
@@ -123,8 +137,10 @@ const TABLES: &[Key] = &[
         .about("The faults that can happen.")
         .takes(adversary),
     key("property", "[property.my-invariant]")
-        .about("Your own properties: a condition that must always be true, a situation that \
-             must be reachable, or a condition that must follow another condition.")
+        .about(
+            "Your own properties: a condition that must always be true, a situation that \
+             must be reachable, or a condition that must follow another condition.",
+        )
         .takes(|| named(property())),
     common::VARIANTS.takes(|| array(table(VARIANT, &["name"]))),
 ];
@@ -135,8 +151,10 @@ pub(super) const VARIANT: &[Key] = &[
     common::VARIANT_SUMMARY,
     common::KIND,
     common::SET
-        .about("The settings that the variant changes. Write a parameter by its name, and any \
-             other key by its full dotted name.")
+        .about(
+            "The settings that the variant changes. Write a parameter by its name, and any \
+             other key by its full dotted name.",
+        )
         .takes(any_table),
     common::EXPECT.takes(|| common::expectations(true)),
 ];
@@ -144,7 +162,9 @@ pub(super) const VARIANT: &[Key] = &[
 /// Keys of a parameter that is written as a table.
 pub(super) const CHOICE: &[Key] = &[
     key("value", r#""off""#)
-        .about("The value of the parameter. If `one-of` is given, the value must be one of its words.")
+        .about(
+            "The value of the parameter. If `one-of` is given, the value must be one of its words.",
+        )
         .takes(|| json!({ "type": ["number", "boolean", "string"] })),
     key("one-of", r#"["off", "on"]"#)
         .about("The allowed words.")

@@ -323,9 +323,10 @@ impl ModelFile {
             Some(it) => format!("or pass `--variant {}`, which has real durations", it.name),
             None => "or pass `--set time.step=10ms`".to_owned(),
         };
-        let of_storage = (needs_step(&errors) && self.is_valid_with_storage(overrides))
-            .then_some("or pass `--storage sql` or `--job`, without a variant, to check the \
-                 client in its default configuration");
+        let of_storage = (needs_step(&errors) && self.is_valid_with_storage(overrides)).then_some(
+            "or pass `--storage sql` or `--job`, without a variant, to check the \
+                 client in its default configuration",
+        );
         let attributed = errors.iter().cloned().map(|error| {
             let ways = [flag.as_str()].into_iter().chain(of_storage);
             let help = Vec::from_iter(ways.filter(|_| error.has_cause(Cause::NeedsStep)));

@@ -55,8 +55,10 @@ impl Model {
             "a handler cannot wait for the timeout of a lost call",
             "a handler must finish in one step",
         );
-        Some(error.help(["make the call from a thread instead, or remove `within` if a lost \
-             call fails immediately"]))
+        Some(error.help([
+            "make the call from a thread instead, or remove `within` if a lost \
+             call fails immediately",
+        ]))
     }
 
     /// Finds a call of the operation `call` of `library/api` whose argument is the lock's token.
@@ -81,7 +83,15 @@ impl Model {
             })?;
             Some(self.sources[usize::from(code.source)].place(&code.spans[line]))
         })?;
-        let error = SpecError::at(&place, "the argument of `call` must be the job", "this argument is the lock's token");
-        Some(error.help(["to send the token as the idempotency key, use `call-with-key(job, token)`"]))
+        let error = SpecError::at(
+            &place,
+            "the argument of `call` must be the job",
+            "this argument is the lock's token",
+        );
+        Some(
+            error.help([
+                "to send the token as the idempotency key, use `call-with-key(job, token)`",
+            ]),
+        )
     }
 }

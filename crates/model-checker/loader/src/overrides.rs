@@ -220,7 +220,11 @@ fn fencing(root: &Node, entry: &mut Entry) -> Result<(), SpecError> {
         (None, _) => {
             let names = stores.iter().map(|store| format!("{}.fencing", store.key));
             let title = "this model has more than one fencing rule";
-            let error = SpecError::at(&entry.key_place, title, "this setting does not say which service it is for");
+            let error = SpecError::at(
+                &entry.key_place,
+                title,
+                "this setting does not say which service it is for",
+            );
             let names = listed(names, "or");
             return Err(error.help([format!("set {names}")]));
         }
@@ -356,7 +360,10 @@ pub(super) fn put(
 
 fn no_table(path: &[&str], key: &str, entry: &Entry) -> SpecError {
     let path = path.join(".");
-    let title = format!("`{path}` is a single value in this model, so it does not have the key {}", quoted(key));
+    let title = format!(
+        "`{path}` is a single value in this model, so it does not have the key {}",
+        quoted(key)
+    );
     let both = if entry.key_place.is_argument() {
         format!("set the whole table instead: --set '{path}={{count=1,length=14}}'")
     } else {
@@ -439,7 +446,8 @@ fn no_client(
     let title = format!("client {} has no key {}", quoted(client_name), quoted(key));
     let label = if keys.is_empty() {
         "this client does not have parameters of its own; set the key for its kind of client \
-         instead".to_string()
+         instead"
+            .to_string()
     } else {
         format!("its keys are {}", listed(&keys, "and"))
     };
@@ -461,7 +469,10 @@ fn unknown(root: &Node, entry: &Entry) -> SpecError {
     let (services, clients): (Vec<_>, Vec<_>) =
         (names("service").collect(), names("client").collect());
     let of_faults = faults::all(&services, &clients);
-    let title = format!("this model does not have a key {} that can be set", quoted(&entry.key));
+    let title = format!(
+        "this model does not have a key {} that can be set",
+        quoted(&entry.key)
+    );
     let end = format!(".{}", entry.key);
     let all = || settable.iter().chain(&of_faults);
     let full: Vec<_> = all()

@@ -43,7 +43,10 @@ pub(crate) fn worded(
             }
             RemarkKind::Steps(nanos) if Some(nanos) == step => {}
             RemarkKind::Steps(nanos) => {
-                let meaning = format!("without a unit, this number counts steps, so it means {}", duration::format(nanos));
+                let meaning = format!(
+                    "without a unit, this number counts steps, so it means {}",
+                    duration::format(nanos)
+                );
                 let error =
                     SpecError::at(&source.place(&span), format!("{text} has no unit"), meaning);
                 omissions.push(error.help(["add the unit, such as `s` or `ms`, or use a parameter that each timed variant sets"]));
@@ -71,8 +74,10 @@ pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Sp
             "this `indefinitely` can hide a lock that is never released",
             label,
         )
-        .help(["remove this `indefinitely`; if the work itself may last forever, write \
-             `indefinitely` in the code of the work"])
+        .help([
+            "remove this `indefinitely`; if the work itself may last forever, write \
+             `indefinitely` in the code of the work",
+        ])
     });
     let mut omissions = Vec::from_iter(mark);
     for (&site @ (code, _, lock), why) in &program.annotations.work.unclear {
@@ -87,18 +92,21 @@ pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Sp
                 no_work(),
                 format!("the thread {thread} is declared as `background`"),
                 "if the thread works under the lock, remove `background`; otherwise remove this \
-                 `under`".to_owned(),
+                 `under`"
+                    .to_owned(),
             ),
             Unclear::NoHolder => (
                 no_work(),
                 "no client on the same node has a `hold`".to_owned(),
                 "make this code a thread of the client that holds the lock, or remove the \
-                 `under` and check mutual exclusion with an `always` property".to_owned(),
+                 `under` and check mutual exclusion with an `always` property"
+                    .to_owned(),
             ),
             Unclear::SeveralHolders => (
                 no_work(),
                 "several clients on the same node have a `hold`, so it is unclear whose lock is \
-                 meant".to_owned(),
+                 meant"
+                    .to_owned(),
                 "make this code a thread of the client whose lock it relies on".to_owned(),
             ),
             Unclear::Unstated => (

@@ -144,7 +144,10 @@ fn invalid_clocks_are_rejected() {
             "`clock.rate` must be a short list of at least one rate",
         ),
         ("jump = { ahead = 1 }", "3:8 `clock.jump` has no `times`"),
-        ("jump = { times = 1 }", "`clock.jump` must say how far a clock can jump"),
+        (
+            "jump = { times = 1 }",
+            "`clock.jump` must say how far a clock can jump",
+        ),
         (
             "jump = { back = 1, times = \"any\" }",
             "3:1 the number of clock jumps must have a limit",
@@ -160,12 +163,18 @@ fn numbers_can_be_expressions() {
         ("\"wait-for + 1\"", None),
         ("\"majority\"", None),
         ("3", None),
-        ("4", Some("`service.lock.quorum` is 4, but `servers` is only 3")),
+        (
+            "4",
+            Some("`service.lock.quorum` is 4, but `servers` is only 3"),
+        ),
         (
             "\"wait-for / 2\"",
             Some("`service.lock.quorum` cannot be evaluated"),
         ),
-        ("\"wait-fro\"", Some("`service.lock.quorum` cannot be evaluated")),
+        (
+            "\"wait-fro\"",
+            Some("`service.lock.quorum` cannot be evaluated"),
+        ),
         (
             "0",
             Some("`service.lock.quorum` must be a whole number from 1 to 64, not 0"),
@@ -194,7 +203,9 @@ fn code_sources_and_component_parameters_are_validated() {
         let text = long(&format!("[service.store]\n{service}"));
         errors(&text).join("\n")
     };
-    assert!(found("use = \"library/stroe\"").contains("3:7 the library does not have `library/stroe`"));
+    assert!(
+        found("use = \"library/stroe\"").contains("3:7 the library does not have `library/stroe`")
+    );
     assert!(found("use = \"library/store\"").contains("`service.store` has no `fencing`"));
     assert!(
         found("use = \"library/store\"\nfencing = \"onn\"")
@@ -390,7 +401,10 @@ fn unknown_override_keys_get_suggestions() {
             "servers=7",
             "did you mean `store.servers` or `lock.servers`?",
         ),
-        ("lock.cost=7", "this model does not have a key `lock.cost` that can be set"),
+        (
+            "lock.cost=7",
+            "this model does not have a key `lock.cost` that can be set",
+        ),
         ("worker.crash=1", "did you mean `adversary.worker.crash`?"),
         (
             "dealy=1",

@@ -92,7 +92,8 @@ pub(crate) fn undeclared(model: &Model) -> Vec<SpecError> {
         )
         .help([
             "if the thread relies on the lock, add `under` where its work begins, and `drop` \
-             where it ends".into(),
+             where it ends"
+                .into(),
             match it.as_background.as_str() {
                 UNNAMED => otherwise.replace("{}", UNNAMED).into(),
                 line => Help::replace(otherwise, &[line]),

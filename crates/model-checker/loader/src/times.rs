@@ -21,7 +21,9 @@ use crate::key::{Key, key, with_unit};
 
 /// Keys of `[time]`.
 pub(super) const KEYS: &[Key] = &[key("step", r#""10ms""#)
-    .about("The longest time that a thread takes for its next step when it is not waiting or paused.")
+    .about(
+        "The longest time that a thread takes for its next step when it is not waiting or paused.",
+    )
     .takes(with_unit)];
 
 /// The meaning of the times that have been read from one document.
@@ -80,7 +82,12 @@ impl Times {
                     "write for example `{}` or `{}`",
                     &[&format!("\"{number}s\""), &format!("\"{number}ms\"")],
                 );
-                Err(SpecError::at(&node.place, title, "durations need a unit, because the model sets `time.step`").help([help]))
+                Err(SpecError::at(
+                    &node.place,
+                    title,
+                    "durations need a unit, because the model sets `time.step`",
+                )
+                .help([help]))
             }
         }
     }
@@ -156,7 +163,10 @@ impl Times {
                 let title = "a `gap` between pauses needs a model with real durations";
                 let help = "limit the number of pauses with `count` instead, or set `time.step` \
                      and give each duration a unit";
-                Err(SpecError::at(&field.node.place, title, "this model counts time in ticks").help([help]))
+                Err(
+                    SpecError::at(&field.node.place, title, "this model counts time in ticks")
+                        .help([help]),
+                )
             }
         }
     }

@@ -237,17 +237,26 @@ fn unsupported_code_is_rejected() {
     for (code, cause) in [
         ("wait 0..left of t", "`left of` as a value is not supported"),
         ("push entry(expiry: t) to entries", "contain timers"),
-        ("d = lock.renew\ne = d\nwait d + e", "several duration variables"),
+        (
+            "d = lock.renew\ne = d\nwait d + e",
+            "several duration variables",
+        ),
         (
             "d = lock.renew\ne = d\nwait min(d, e)",
             "at most one variable",
         ),
-        ("d = 1s\nloop\n  wait d\n  d = d + 1s", "limit any duration that grows"),
+        (
+            "d = 1s\nloop\n  wait d\n  d = d + 1s",
+            "limit any duration that grows",
+        ),
         ("wait 1.5", "1.5 has no unit"),
         ("n = 3\nwait n", "a number, not a duration"),
         ("n = 3\nwait until n is ttl", "different types"),
         ("repeat ttl\n  wait 1", "a duration, not a number"),
-        ("d = any x in 0..ttl\nwait d", "cannot list all its possible values"),
+        (
+            "d = any x in 0..ttl\nwait d",
+            "cannot list all its possible values",
+        ),
         ("repeat ttl / 7s\n  wait 1s", "30 / 7 has a remainder"),
         ("wait 1s - ttl", "cannot be negative"),
         ("wait ttl * 1000000000000", "too long"),

@@ -266,7 +266,11 @@ fn other_pasted_text_gets_one_error_that_names_it() {
         ("copies", "\u{200b}copies", invisible),
         ("is nobody", "is\u{2003}\u{2003}nobody", space),
         ("hold\n", "\u{200b}hold\u{200b}\n", invisible),
-        ("is nobody", "is “nobody”", "quotation marks are not allowed in code"),
+        (
+            "is nobody",
+            "is “nobody”",
+            "quotation marks are not allowed in code",
+        ),
         ("owner", "größe", "`größe` has a letter that is not ASCII"),
         (
             "wait 1",

@@ -47,8 +47,7 @@ impl std::error::Error for Unsupported {}
 /// If only the interpreter can run the model.
 pub fn promela(program: &Program, asked: CheckSet, head: &Head) -> Result<String, Unsupported> {
     if program.timing.is_some() {
-        let reason =
-            "it is timed (it uses real durations), and Promela does not have continuous \
+        let reason = "it is timed (it uses real durations), and Promela does not have continuous \
              time; export a variant without `time.step`";
         return Err(Unsupported(reason.to_owned()));
     }

@@ -51,8 +51,11 @@ fn not_found(argument: &str) -> SpecError {
     let stem = Path::new(argument).file_stem().unwrap_or_default();
     let is_model = models::entries().iter().any(|(name, _)| *name == argument);
     let model = is_model.then(|| {
-        format!("this is the name of a model, not of a schedule; to check the model, run: \
-             fencepost check {argument}").into()
+        format!(
+            "this is the name of a model, not of a schedule; to check the model, run: \
+             fencepost check {argument}"
+        )
+        .into()
     });
     SpecError::new(format!("there is no schedule {}", quoted(argument)))
         .note("there is no file of this name")

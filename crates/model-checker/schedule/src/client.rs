@@ -131,7 +131,11 @@ fn pauses_of(
                 instant(program, stop.from),
                 instant(program, arrives)
             );
-            errors.push(SpecError::at(&node.place, title, "a client cannot pause before it arrives"));
+            errors.push(SpecError::at(
+                &node.place,
+                title,
+                "a client cannot pause before it arrives",
+            ));
         }
         if let Some(before) = pauses.last().filter(|before| !is_after(stop, **before)) {
             let title = format!(
@@ -165,8 +169,12 @@ fn pause(path: &str, node: &Node, program: &Program, errors: &mut Errors) -> Opt
         let [from, to] = [from, to].map(|it| short(program, it));
         let title = format!("a pause from {from} to {to} does not end after it starts");
         errors.push(
-            SpecError::at(&field.node.place, title, format!("`to` must be later than {from}"))
-                .note("the client stops at `from` and acts again at `to`"),
+            SpecError::at(
+                &field.node.place,
+                title,
+                format!("`to` must be later than {from}"),
+            )
+            .note("the client stops at `from` and acts again at `to`"),
         );
         return None;
     }

@@ -334,13 +334,15 @@ fn check_required_clients(
     };
     let name = model.client_name(client);
     let title = format!("the schedule says nothing about client {}", quoted(name));
-    Err(
-        SpecError::at(&field.node.place, title, "this client is missing from the list")
-            .note("the model gives this client a fixed arrival time, so it must take part")
-            .help([format!(
-                "add a `[[client]]` of this name, or set `\"client.{name}.arrives\" = \"any\"`"
-            )]),
+    Err(SpecError::at(
+        &field.node.place,
+        title,
+        "this client is missing from the list",
     )
+    .note("the model gives this client a fixed arrival time, so it must take part")
+    .help([format!(
+        "add a `[[client]]` of this name, or set `\"client.{name}.arrives\" = \"any\"`"
+    )]))
 }
 
 /// The order in which the clients act within a tick: the clients that `first` names, and then the others in the order of the model.

@@ -144,7 +144,9 @@ impl Obstacle {
                 format!("{name} has to act at {now}: in this model it has arrived by then")
             }
             Reason::BeginsAgain => {
-                format!("{name} has to act at {now}: in this model it begins another round immediately")
+                format!(
+                    "{name} has to act at {now}: in this model it begins another round immediately"
+                )
             }
             Reason::RoundsAreOver => cannot_act("it has finished all its rounds"),
             Reason::PausedBeforeArrival => cannot_pause("it has not asked for the lock yet"),
@@ -191,11 +193,14 @@ impl Obstacle {
                 "no step follows within `time.step`, which means that the client pauses".to_string()
             }
             (Reason::NotPausable | Reason::NoPausesLeft, SchedulePart::Step(_)) => {
-                "no step is listed for the next tick, which means that the client pauses".to_string()
+                "no step is listed for the next tick, which means that the client pauses"
+                    .to_string()
             }
             (_, SchedulePart::Pause(_)) => "this pause".to_string(),
             (_, SchedulePart::Step(_)) => "this step".to_string(),
-            (_, SchedulePart::Happening(_)) => "this event is not possible at that time".to_string(),
+            (_, SchedulePart::Happening(_)) => {
+                "this event is not possible at that time".to_string()
+            }
             (_, SchedulePart::Client) if model.program.clients.is_empty() => {
                 "this schedule".to_string()
             }

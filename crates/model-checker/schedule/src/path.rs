@@ -62,7 +62,8 @@ impl EventPath {
         if let Some(field) = &lockstep
             && (stem.is_none() || program.timing.is_some())
         {
-            let title = "`lockstep` can be used only with a `path`, and only in a model that counts ticks";
+            let title =
+                "`lockstep` can be used only with a `path`, and only in a model that counts ticks";
             let error = SpecError::at(&field.node.place, title, "not allowed here");
             errors.push(error.help(["remove this line"]));
         }
@@ -262,9 +263,9 @@ impl Walk {
         if entry.name == TIME_PASSES {
             return Ok(());
         }
-        let named = self.choices().find(|(_, name)| {
-            *name == entry.name || former_wording(program, name) == entry.name
-        });
+        let named = self
+            .choices()
+            .find(|(_, name)| *name == entry.name || former_wording(program, name) == entry.name);
         let Some((event, _)) = named else {
             let title = format!(
                 "at {}, the event {} cannot happen",
@@ -294,7 +295,12 @@ impl Walk {
                 listed(&names, "and")
             )
         });
-        SpecError::at(&entry.place, message, "the model cannot follow the path from this entry on").help(help)
+        SpecError::at(
+            &entry.place,
+            message,
+            "the model cannot follow the path from this entry on",
+        )
+        .help(help)
     }
 
     /// Whether the walk ends in the state that it had before this position, up to the names of counters and ids.

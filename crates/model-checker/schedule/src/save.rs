@@ -104,7 +104,9 @@ fn list(
                 let choice = walk.choices().find(|it| it.0 == step.event);
                 Some(
                     choice
-                        .ok_or_else(|| format!("step {} cannot happen in this model", position + 1))?
+                        .ok_or_else(|| {
+                            format!("step {} cannot happen in this model", position + 1)
+                        })?
                         .1,
                 )
             }

@@ -87,7 +87,13 @@ fn first_word(text: &str) -> Option<(&str, &str)> {
 fn nanos(text: &str, node: &Node) -> Result<u64, SpecError> {
     duration::parse(text)
         .map(i64::unsigned_abs)
-        .map_err(|cause| SpecError::at(&node.place, cause, "this model has real durations, so this must be a time with a unit"))
+        .map_err(|cause| {
+            SpecError::at(
+                &node.place,
+                cause,
+                "this model has real durations, so this must be a time with a unit",
+            )
+        })
 }
 
 /// The advice for a time with a unit in a model that counts ticks.

@@ -90,9 +90,10 @@ impl Trigger {
             }
             Property::TokenOrder => (Trigger::Token, "no client ever uses a fencing token"),
             Property::ForeignRelease => (Trigger::Release, "no lock is ever released"),
-            Property::BeliefOverlap | Property::BeliefWithoutEnd => {
-                (Trigger::Hold, "no client ever believes that it holds the lock")
-            }
+            Property::BeliefOverlap | Property::BeliefWithoutEnd => (
+                Trigger::Hold,
+                "no client ever believes that it holds the lock",
+            ),
             Property::StaleOverwrite
             | Property::LostUpdate
             | Property::StaleDecision

@@ -404,11 +404,15 @@ impl Excuse {
     fn predicate(self) -> &'static str {
         match self {
             Excuse::Stalled => "is stalled while its lease expires",
-            Excuse::FixedLease => "never renews its lease, and its work takes longer than the \
-                 lease",
+            Excuse::FixedLease => {
+                "never renews its lease, and its work takes longer than the \
+                 lease"
+            }
             Excuse::Disconnected => "loses its session without warning, and stops within a lease",
-            Excuse::WriteInFlight => "has stopped, but cannot cancel the write that it has \
-                 already sent",
+            Excuse::WriteInFlight => {
+                "has stopped, but cannot cancel the write that it has \
+                 already sent"
+            }
         }
     }
 }

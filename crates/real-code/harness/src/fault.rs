@@ -105,8 +105,12 @@ impl FromStr for Fault {
         };
         let (kind, connection) = match kind.split_once(CONNECTION) {
             Some((kind, number)) => {
-                let error = |_| format!("`{number}` is not the number of a connection; \
-                     connections are numbered from 1");
+                let error = |_| {
+                    format!(
+                        "`{number}` is not the number of a connection; \
+                     connections are numbered from 1"
+                    )
+                };
                 (kind, Some(number.parse().map_err(error)?))
             }
             None => (kind, None),
@@ -133,8 +137,12 @@ impl FromStr for Fault {
                 .parse()
                 .ok()
                 .filter(|number| *number > 0 || kind.is_from_start()))
-            .ok_or_else(|| format!("`{request}` is not the number of a request; requests are \
-                 numbered from 1"))?,
+            .ok_or_else(|| {
+                format!(
+                    "`{request}` is not the number of a request; requests are \
+                 numbered from 1"
+                )
+            })?,
             kind,
             until,
             connection,

@@ -148,8 +148,10 @@ impl Kind {
     /// What this kind of fault needs, if it cannot happen at every request.
     pub(crate) fn requirement(self) -> Option<&'static str> {
         match self {
-            Kind::ErrorReply => Some("a request that the lock server can reject with a transient \
-                 error"),
+            Kind::ErrorReply => Some(
+                "a request that the lock server can reject with a transient \
+                 error",
+            ),
             Kind::WorkError => Some(
                 "a request for the data. A worker must also use a support file, and send the \
                  request between `hold` and `drop`",

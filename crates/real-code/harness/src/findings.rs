@@ -341,10 +341,10 @@ impl Traits {
             | Property::Check(_) => None,
             Property::WorkDone => writes,
             _ if self.is_semaphore => Some("a semaphore has several holders"),
-            Property::Audited(Audited::TokenOrder) => {
-                (!self.has_tokens).then_some("the workers do not print a fencing token with \
-                     `hold`")
-            }
+            Property::Audited(Audited::TokenOrder) => (!self.has_tokens).then_some(
+                "the workers do not print a fencing token with \
+                     `hold`",
+            ),
             Property::Audited(Audited::StaleOverwrite | Audited::LostUpdate) => writes,
             Property::Audited(Audited::UnlockedWrite) => grants.or(writes),
             Property::Audited(_)

@@ -262,8 +262,9 @@ fn lease(text: &str) -> Result<Millis, String> {
 }
 
 fn recovery(text: &str) -> Result<Millis, String> {
-    millis(text, DURATIONS)?
-        .ok_or_else(|| "the recovery time must be from 100ms to 24h, in whole milliseconds".to_owned())
+    millis(text, DURATIONS)?.ok_or_else(|| {
+        "the recovery time must be from 100ms to 24h, in whole milliseconds".to_owned()
+    })
 }
 
 /// A bare number is seconds, as in the other commands.
@@ -319,17 +320,28 @@ impl Options {
             (Kind::applies_to_workers, "an application")
         };
         let impossible = Kind::faults().find(|it| self.names_kind(*it) && !applies(*it));
-        Err(Error::new(match (self.schedule.iter().all(fits), impossible) {
-            (false, _) if is_application => "this --schedule is for workers. For an application, \
-                 write a schedule such as `none`, `A:3:pause` or `A:3:pause-until-request-2`".into(),
-            (false, _) => "this --schedule is for an application. A schedule for workers starts \
-                 with its workload, as in short,short/A:3:pause-until-hold".into(),
-            (true, Some(kind)) => format!("`{}` is a fault only for {other}; leave it out", name_of(&kind)),
-            (true, None) if self.recovery.is_some() && !is_application => {
-                "--recovery is only for an application; for workers, use --horizon".into()
-            }
-            (true, None) => return Ok(()),
-        }))
+        Err(Error::new(
+            match (self.schedule.iter().all(fits), impossible) {
+                (false, _) if is_application => {
+                    "this --schedule is for workers. For an application, \
+                 write a schedule such as `none`, `A:3:pause` or `A:3:pause-until-request-2`"
+                        .into()
+                }
+                (false, _) => {
+                    "this --schedule is for an application. A schedule for workers starts \
+                 with its workload, as in short,short/A:3:pause-until-hold"
+                        .into()
+                }
+                (true, Some(kind)) => format!(
+                    "`{}` is a fault only for {other}; leave it out",
+                    name_of(&kind)
+                ),
+                (true, None) if self.recovery.is_some() && !is_application => {
+                    "--recovery is only for an application; for workers, use --horizon".into()
+                }
+                (true, None) => return Ok(()),
+            },
+        ))
     }
 
     /// Rejects the options that the server of a server file does not support.
@@ -429,10 +441,12 @@ impl Options {
         }
         let mut lengths = self.workload.iter().map(|it| it.0.len());
         match self.workers {
-            Some(workers) if lengths.any(|it| it > 1 && it != usize::from(workers)) => Err(
-                Error::new(format!("each --workload must list one length of work, or one length \
-                     for each of the {workers} --workers")),
-            ),
+            Some(workers) if lengths.any(|it| it > 1 && it != usize::from(workers)) => {
+                Err(Error::new(format!(
+                    "each --workload must list one length of work, or one length \
+                     for each of the {workers} --workers"
+                )))
+            }
             _ => Ok(()),
         }
     }

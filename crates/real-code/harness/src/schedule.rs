@@ -246,9 +246,11 @@ impl FromStr for Schedule {
             parts.next_if_eq(&NO_FAULT).is_some() || is_late || copies.is_some();
         let workload = match parts.next_if(|it| !is_of_application && !it.contains(':')) {
             Some(text) => text.parse::<Workload>().map_err(|error| {
-                format!("{error}. A schedule starts with its workload, as in \
+                format!(
+                    "{error}. A schedule starts with its workload, as in \
                      short,short/A:3:pause. Only the schedule of an application does not have a \
-                     workload, as in A:3:pause")
+                     workload, as in A:3:pause"
+                )
             })?,
             None => Schedule::of_copies(copies.unwrap_or(2)).workload,
         };
@@ -272,8 +274,10 @@ impl FromStr for Schedule {
                 (1..1000)
                     .find(|it| text == format!("{START}{it}ms"))
                     .ok_or_else(|| {
-                        format!("`{text}` is not a valid start time; write {START}1ms to \
-                             {START}999ms")
+                        format!(
+                            "`{text}` is not a valid start time; write {START}1ms to \
+                             {START}999ms"
+                        )
                     })
             })?;
         let rest = parts
@@ -288,8 +292,10 @@ impl FromStr for Schedule {
                 let name = worker_name(fault.worker);
                 return Err(format!("the workload `{workload}` has no worker {name}"));
             } else if faults[..index].iter().any(is_same_request) {
-                return Err(format!("`{fault}` is the second fault at its request, but a request \
-                     can have only one fault"));
+                return Err(format!(
+                    "`{fault}` is the second fault at its request, but a request \
+                     can have only one fault"
+                ));
             } else if has_threads && !fault.kind.applies_to_threads() {
                 return Err(format!(
                     "`{fault}` would affect both threads; leave out /{THREADS}, or use a fault \

@@ -28,7 +28,10 @@ pub fn is_typographic_quote(character: char) -> bool {
 pub fn invisible(character: char) -> Option<(String, &'static str)> {
     let (kind, help) = match character {
         _ if character.is_ascii() => return None,
-        _ if character.is_whitespace() => ("special space", "replace each of these characters with an ordinary space"),
+        _ if character.is_whitespace() => (
+            "special space",
+            "replace each of these characters with an ordinary space",
+        ),
         // The four extra characters are the soft hyphen, the zero-width non-joiner and joiner, and the byte order mark.
         _ if is_harmful(character)
             || matches!(character, '\u{ad}' | '\u{200c}' | '\u{200d}' | '\u{feff}') =>

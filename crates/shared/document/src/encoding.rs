@@ -25,7 +25,8 @@ pub(crate) fn decode(
     let (stored, scheme, has_errors) = UTF_8.decode(bytes);
     let text = stored.replace("\r\n", "\n").replace('\r', "\n");
     if text.contains('\0') {
-        let cause = "has NUL bytes, so it may be binary data, UTF-32, or UTF-16 without a byte order mark";
+        let cause =
+            "has NUL bytes, so it may be binary data, UTF-32, or UTF-16 without a byte order mark";
         let error = SpecError::new(format!("{what} {cause}")).in_file(origin);
         return Err(error.help(["save it as UTF-8"]));
     }

@@ -49,7 +49,9 @@ pub fn check_length(path: &Path, content: &[u8]) -> Result<(), SpecError> {
     if content.len() as u64 <= MAX_FILE_BYTES {
         return Ok(());
     }
-    let error = SpecError::new("the file would become longer than 1 MiB, and could then no longer be loaded");
+    let error = SpecError::new(
+        "the file would become longer than 1 MiB, and could then no longer be loaded",
+    );
     Err(error
         .in_file(path.display().to_string())
         .help(["nothing was written; shorten or split the file"]))
@@ -93,7 +95,8 @@ fn bytes(
             let kind = what.trim_prefix("the ");
             let is_vowel = kind.starts_with(['a', 'e', 'i', 'o']);
             let article = if is_vowel { "an" } else { "a" };
-            return Err(failed("is longer than 1 MiB").help([format!("check that this really is {article} {kind}")]));
+            return Err(failed("is longer than 1 MiB")
+                .help([format!("check that this really is {article} {kind}")]));
         }
         start
             .get_mut()
@@ -115,7 +118,9 @@ mod tests {
         assert_eq!(error.title(), "the list of hosts is longer than 1 MiB");
         let error = refused(Box::new(io::repeat(b'a')));
         assert!(
-            error.to_string().contains("check that this really is a list of hosts"),
+            error
+                .to_string()
+                .contains("check that this really is a list of hosts"),
             "{error}"
         );
         let max = io::repeat(b'a').take(MAX_FILE_BYTES);

@@ -34,8 +34,7 @@ impl AllowedHosts {
             return Err(Refusal::new(400, "send exactly one Host header"));
         };
         if !self.allows(host) {
-            let reason =
-                "the Explorer does not accept requests for this host name; open the address that \
+            let reason = "the Explorer does not accept requests for this host name; open the address that \
                  it has printed";
             return Err(Refusal::new(421, reason));
         }

@@ -194,10 +194,13 @@ impl Story<'_> {
             .iter()
             .any(|grant| grant.event.actor != grants[0].event.actor)
         {
-            Some("Take all tokens from one counter, or store each token on a majority of the \
-                 servers before it is used")
+            Some(
+                "Take all tokens from one counter, or store each token on a majority of the \
+                 servers before it is used",
+            )
         } else {
-            (old_token == new_token).then_some("Give each new holder a higher token than the previous holder")
+            (old_token == new_token)
+                .then_some("Give each new holder a higher token than the previous holder")
         };
         Some(Explanation {
             causes: vec![cause],

@@ -42,8 +42,9 @@ impl Server {
                 .find(|it| it.variant == variant)?;
             Some((analysis.file.clone()?, missing.properties))
         });
-        let (file, properties) =
-            task.ok_or_else(|| failure("the model has errors, or the variant already has all its expected verdicts"))?;
+        let (file, properties) = task.ok_or_else(|| {
+            failure("the model has errors, or the variant already has all its expected verdicts")
+        })?;
         let message = format!("Checking the variant `{variant}`…");
         let (check, events, texts) = (self.host.check, self.events.clone(), self.texts(&uri));
         let run = move || {

@@ -82,7 +82,11 @@ fn a_syntax_error_hides_no_error_in_the_same_code_or_in_other_code() {
             "if owner = caller and",
             "=: expected the end of the line",
         ),
-        ("lease-time = 5", "lease-time = = 5", "=: this is not valid TOML"),
+        (
+            "lease-time = 5",
+            "lease-time = = 5",
+            "=: this is not valid TOML",
+        ),
     ];
     for (old, new, expected) in cases {
         let found = errors(&changed(old, new).replace("lock.acquire", "lock.aquire"));

@@ -132,10 +132,9 @@ fn missing_verdicts_are_added_in_the_style_of_the_table() {
     ];
     for variant in variants {
         let mut client = Client::with(&format!("{MODEL}{variant}"));
-        assert!(
-            client.errors()[0]
-                .starts_with("[[variant]]: the variant does not have an expected verdict for `grant-overlap`")
-        );
+        assert!(client.errors()[0].starts_with(
+            "[[variant]]: the variant does not have an expected verdict for `grant-overlap`"
+        ));
         let command = client.ask_at("codeAction", "name = |\"v\"")[0]["command"].clone();
         client.call("workspace/executeCommand", command).unwrap();
         let edit = loop {

@@ -61,7 +61,8 @@ impl Advice {
         if data.cut_off().is_some() {
             self.remarks.push(format!(
                 "The margin may be larger if only the data has to be safe. A limit stopped that \
-                 search; to complete it, use --property {}.", names.join(",")
+                 search; to complete it, use --property {}.",
+                names.join(",")
             ));
             return;
         }
@@ -196,7 +197,12 @@ fn no_remedy(margin: &Margin, cause: &Cause, remedies: &Remedies) -> Vec<String>
         .attempts
         .iter()
         .find(|it| Probe::of(&it.check) == Probe::Unknown && it.check.model_error().is_none());
-    let candidate = undecided.map(|it| format!("This change may help, but its check did not reach a verdict: {}.", change(it)));
+    let candidate = undecided.map(|it| {
+        format!(
+            "This change may help, but its check did not reach a verdict: {}.",
+            change(it)
+        )
+    });
     lines.extend(candidate.or_else(|| any_pause(margin)));
     lines
 }

@@ -186,7 +186,8 @@ fn notes(margin: &Margin) -> Vec<String> {
             margin.properties().join(", ")
         ),
         if margin.plan.is_monotone {
-            "A larger value only adds executions, so every value below a safe value is safe too.".to_string()
+            "A larger value only adds executions, so every value below a safe value is safe too."
+                .to_string()
         } else {
             format!(
                 "A value between two safe values may be unsafe, so the result holds only at the \
@@ -196,8 +197,7 @@ fn notes(margin: &Margin) -> Vec<String> {
         },
     ];
     if margin.as_configured.is_some() {
-        let note =
-            "The configuration as it is written does not match any of these values, and was \
+        let note = "The configuration as it is written does not match any of these values, and was \
              checked separately.";
         notes.push(note.to_owned());
     }

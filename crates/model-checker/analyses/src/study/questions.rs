@@ -222,7 +222,11 @@ fn without_tokens(searches: &SearchOptions<'_>) -> Result<String, StudyError> {
          step at the end. Or make the work safe to do twice, and use the lock only to save effort.";
     Ok(format!(
         "{}\n{}\n{}",
-        wrapped("7. What if the store does not support fencing tokens?", "", INDENT),
+        wrapped(
+            "7. What if the store does not support fencing tokens?",
+            "",
+            INDENT
+        ),
         indented(&table(&titles, rows)),
         wrapped(commentary, INDENT, INDENT) + "\n",
     ))

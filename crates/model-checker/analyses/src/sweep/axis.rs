@@ -397,8 +397,16 @@ mod tests {
             ),
             ("ttl=a..b", "from 1 to 10000", "a"),
             ("ttl=9..3", "3..9", "9..3"),
-            ("ttl=1..9..0", "a step must be a whole number of at least 1", "0"),
-            ("ttl=1..9..x", "a step must be a whole number of at least 1", "x"),
+            (
+                "ttl=1..9..0",
+                "a step must be a whole number of at least 1",
+                "0",
+            ),
+            (
+                "ttl=1..9..x",
+                "a step must be a whole number of at least 1",
+                "x",
+            ),
         ] {
             let error = Axis::parse(argument).unwrap_err();
             let message = error.to_string();

@@ -255,8 +255,15 @@ fn check_no_overlap(axes: &[Axis], overrides: &[Override]) -> Result<(), SpecErr
             .iter()
             .find(|set| overlaps(set) && !whole_table(set))
         {
-            let title = format!("`{}` is both set with --set and used as an axis", axis.key());
-            let error = SpecError::at(&axis.key_place(), title, "this axis already gives the key its values");
+            let title = format!(
+                "`{}` is both set with --set and used as an axis",
+                axis.key()
+            );
+            let error = SpecError::at(
+                &axis.key_place(),
+                title,
+                "this axis already gives the key its values",
+            );
             return Err(error.help([format!("leave out --set {}", set.argument())]));
         }
     }

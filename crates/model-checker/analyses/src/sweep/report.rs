@@ -76,7 +76,9 @@ fn search_summary(grid: &Grid) -> String {
     let limit = grid.cut_off();
     let by = match limit {
         Some(limit) => format!(" by {limit}"),
-        None if missing == 0 => " by a bound (run `check` with such a cell's values to see which bound)".to_owned(),
+        None if missing == 0 => {
+            " by a bound (run `check` with such a cell's values to see which bound)".to_owned()
+        }
         None => String::new(),
     };
     let what = if grid.is_complete() {

@@ -35,7 +35,11 @@ fn verdict(grid: &Grid, series: &Series) -> String {
     let cells = cells(found.known);
     let violated = grouped(found.violated);
     let unknown = grid.cells().len() - found.known;
-    let known = if unknown == 0 { "" } else { " that have a verdict" };
+    let known = if unknown == 0 {
+        ""
+    } else {
+        " that have a verdict"
+    };
     match &found.shape {
         _ if found.known == 0 => format!("{name} is unknown in every cell."),
         Shape::Nowhere => format!("{name} is {word} in none of the {cells}{known}."),
@@ -91,7 +95,9 @@ fn others(grid: &Grid) -> Option<String> {
 fn qualifications(grid: &Grid) -> Vec<String> {
     let mut all = Vec::new();
     for id in &grid.tolerated {
-        all.push(format!("{id} is tolerated: it can be violated without failing `check`."));
+        all.push(format!(
+            "{id} is tolerated: it can be violated without failing `check`."
+        ));
     }
     if grid.has_omissions {
         all.push("The model has an error, so no cell would pass `check`.".to_owned());

@@ -95,7 +95,10 @@ impl Decided {
         // The claim names what fails the check, so an accepted harm comes after every other harm. `false` sorts first.
         let harmful = harmful.min_by_key(|row| row.conclusion != Conclusion::Fails);
         let has_failing_row = harmful.is_some_and(|row| row.conclusion == Conclusion::Fails);
-        let violated = HARMS.into_iter().filter_map(verdict).filter(|row| is_violated(row));
+        let violated = HARMS
+            .into_iter()
+            .filter_map(verdict)
+            .filter(|row| is_violated(row));
         if let Some(row) = violated.min_by_key(|row| !row.status.is_failure())
             && (row.status.is_failure() || !has_failing_row)
         {

@@ -121,9 +121,15 @@ impl Decided {
     /// Whether the check passes, and its model allows none of the faults that it could have. A fault that `only-fault` names counts
     /// even if the model implements it as a message delay.
     pub fn passes_without_faults(&self) -> bool {
-        let Model { program, storage_faults, .. } = &self.plan.model;
+        let Model {
+            program,
+            storage_faults,
+            ..
+        } = &self.plan.model;
         self.conclusion() == Conclusion::Holds
-            && storage_faults.only.is_none_or(|fault| fault == SingleFault::None)
+            && storage_faults
+                .only
+                .is_none_or(|fault| fault == SingleFault::None)
             && faults::are_off(program)
             && faults::are_relevant(program)
     }

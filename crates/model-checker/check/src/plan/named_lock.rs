@@ -87,8 +87,12 @@ pub(super) fn check_jobs(lock: &ModelFile, design: &Design) -> Result<(), SpecEr
     let (title, help) = if design.operations().any(Operation::has_token) {
         (
             "`with token` cannot be checked with a named lock: jobs assume that tokens always \
-             increase, and the tokens of a real lock may not".to_owned(),
-            format!("leave the lock's name out, and check its tokens with `fencepost check {} --storage sql --fencing reads`", lock.argument()),
+             increase, and the tokens of a real lock may not"
+                .to_owned(),
+            format!(
+                "leave the lock's name out, and check its tokens with `fencepost check {} --storage sql --fencing reads`",
+                lock.argument()
+            ),
         )
     } else if !design.jobs.iter().any(Job::takes_lock) {
         (

@@ -86,9 +86,11 @@ pub(super) fn needs(proof: &Proof) -> Vec<String> {
         list(reading, "and")
             .map(|steps| format!("Get the rows of {steps} with one query, or from one snapshot.")),
         list(elsewhere, "and").map(|steps| {
-            format!("Make {steps} atomic with a script or a transaction in the store that has these \
+            format!(
+                "Make {steps} atomic with a script or a transaction in the store that has these \
                  rows. Snapshot isolation is not enough, unless the transaction changes each \
-                 existing row that it reads and inserts under a unique index.")
+                 existing row that it reads and inserts under a unique index."
+            )
         }),
     ];
     needs.into_iter().flatten().collect()

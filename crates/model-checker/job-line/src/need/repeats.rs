@@ -31,8 +31,7 @@ fn id(proof: &Proof, job: &Job) -> Option<String> {
         return None;
     }
     if job.trigger == Trigger::Message {
-        let sentence =
-            "Identify a message by the job's name plus the message id that the sender has set. Do \
+        let sentence = "Identify a message by the job's name plus the message id that the sender has set. Do \
              not use an id that the broker assigns.";
         return Some(sentence.to_owned());
     }

@@ -146,8 +146,10 @@ pub(super) fn after(operation: &Operation, word: &str) -> &'static str {
         (Operation::Lock { .. }, "with" | "ttl" | "timeout") => DURATION,
         (Operation::Lock { .. }, "or" | "if") => NO_WAIT,
         (Operation::Lock { .. } | Operation::Unlock { .. }, _) => for_option_of_lock(word)
-            .unwrap_or("the name of a lock is one word, and each lock needs its own step, as in `lock a; \
-                 lock b`"),
+            .unwrap_or(
+                "the name of a lock is one word, and each lock needs its own step, as in `lock a; \
+                 lock b`",
+            ),
         (Operation::Claim | Operation::MarkDone, "for") => {
             "a deduplication record never expires. If another worker can take over your claim, \
              describe the claim as a lock: `try lock per message; skip if done; …; mark done`"

@@ -458,7 +458,10 @@ impl Parser {
     fn rows(&mut self, form: &Form) -> Parsed<Vec<String>> {
         if ["from", "into"].contains(&self.peek().text.as_str()) && self.is_before_name() {
             return Err(self.error(
-                format!("the names of the rows must come directly after `{}`", form.verb),
+                format!(
+                    "the names of the rows must come directly after `{}`",
+                    form.verb
+                ),
                 format!("write `{}`", form.usage),
             ));
         }

@@ -175,8 +175,10 @@ pub(super) fn partition(
     if !has_server || of.len() < 2 {
         let title = "this partition would not disconnect anything".to_string();
         let error = report.in_declaration(rule.place, title);
-        error.help("clients only talk to services, so name a service and at least one other service or \
-             client");
+        error.help(
+            "clients only talk to services, so name a service and at least one other service or \
+             client",
+        );
     } else if of.len() > MOST_APART {
         let title = format!("a partition cannot involve {} machines", of.len());
         let error = report.in_declaration(rule.place, title);
@@ -206,7 +208,10 @@ fn unknown_machine(name: &str, place: u32, env: &Env<'_>, report: &mut Diagnosti
     let services = env.services.iter().map(|service| service.name);
     let kinds = env.kinds.iter().map(|kind| kind.name);
     let known: Vec<&str> = services.chain(kinds).collect();
-    let title = format!("there is no service or client named {} that could crash", quoted(name));
+    let title = format!(
+        "there is no service or client named {} that could crash",
+        quoted(name)
+    );
     report
         .in_declaration(place, title)
         .nearest(name, &known)
@@ -324,7 +329,10 @@ fn unknown_pause(name: &str, place: u32, env: &Env<'_>, report: &mut Diagnostics
     report
         .in_declaration(
             place,
-            format!("there is nothing named {} that could be paused", quoted(name)),
+            format!(
+                "there is nothing named {} that could be paused",
+                quoted(name)
+            ),
         )
         .nearest(name, &known)
         .note(format!("you can name {}", listed(&known, "or")));

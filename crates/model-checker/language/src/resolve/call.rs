@@ -170,7 +170,10 @@ impl Lower<'_, '_> {
                 .is_none_or(|one| !matches!(one.node, Aggregate::Count | Aggregate::Each))
         {
             self.report
-                .error(span, "this call must say how many positive responses it needs")
+                .error(
+                    span,
+                    "this call must say how many positive responses it needs",
+                )
                 .note("the number of servers that it calls is not a constant")
                 .help(Help::new(
                     Change::Append,
@@ -248,7 +251,8 @@ impl Lower<'_, '_> {
                 quoted(self.env.services[service].name),
                 quoted(&name.node)
             );
-            self.report.unknown(name, title, "available operations:", &names);
+            self.report
+                .unknown(name, title, "available operations:", &names);
         }
         found
     }
@@ -369,7 +373,10 @@ impl Lower<'_, '_> {
             ast::CallTarget::Others => {
                 if self.context.service() != Some(service) {
                     self.report
-                        .error(span, "`others` can only be used by a server that sends to its own service")
+                        .error(
+                            span,
+                            "`others` can only be used by a server that sends to its own service",
+                        )
                         .help("to call every server, write `to all`");
                     return None;
                 }
@@ -476,9 +483,11 @@ impl Lower<'_, '_> {
         let name = operation.name.node.clone();
         if let Some(gather) = &call.gather {
             if targets > 1 {
-                self.report
-                    .error(&gather.span, "this prefix combines the responses into one value, which cannot be \
-                         assigned to several variables");
+                self.report.error(
+                    &gather.span,
+                    "this prefix combines the responses into one value, which cannot be \
+                         assigned to several variables",
+                );
                 return None;
             }
             return self.aggregate(prepared, gather, values, &name);
@@ -490,10 +499,15 @@ impl Lower<'_, '_> {
         if !prepared.one_server() {
             if targets > 1 {
                 self.report
-                    .error(span, "a call to several servers only returns `yes` or `no`, which cannot be \
-                         assigned to several variables")
-                    .help("to get a value from the responses, assign to one variable, and write \
-                         `highest of`, `lowest of`, `same of` or `each of` before the call");
+                    .error(
+                        span,
+                        "a call to several servers only returns `yes` or `no`, which cannot be \
+                         assigned to several variables",
+                    )
+                    .help(
+                        "to get a value from the responses, assign to one variable, and write \
+                         `highest of`, `lowest of`, `same of` or `each of` before the call",
+                    );
                 return None;
             }
             return Some((ReplyMode::YesNo, vec![Some(Type::YesNo); targets]));
@@ -514,7 +528,10 @@ impl Lower<'_, '_> {
                 1 => "one value".to_string(),
                 n => format!("{n} values"),
             };
-            let title = format!("{} returns {has}, but the call is assigned to {targets} variables", quoted(&name));
+            let title = format!(
+                "{} returns {has}, but the call is assigned to {targets} variables",
+                quoted(&name)
+            );
             self.report
                 .error(span, title)
                 .depends_on(Dependency::Operation(name));
@@ -577,8 +594,11 @@ impl Lower<'_, '_> {
                 self.report
                     .error(
                         &gather.span,
-                        format!("{} returns {has}, but this prefix needs exactly one value from \
-                             each server", quoted(name)),
+                        format!(
+                            "{} returns {has}, but this prefix needs exactly one value from \
+                             each server",
+                            quoted(name)
+                        ),
                     )
                     .depends_on(Dependency::Operation(name.to_owned()));
                 return None;
@@ -680,8 +700,10 @@ impl Lower<'_, '_> {
         if tested && let ReplyMode::Count | ReplyMode::Each = answer {
             self.report
                 .error(span, "`retry` cannot be used with `count of` or `each of`")
-                .note("`retry` repeats a call until it succeeds, but `count of` and `each of` \
-                     never fail");
+                .note(
+                    "`retry` repeats a call until it succeeds, but `count of` and `each of` \
+                     never fail",
+                );
             return None;
         }
         if targets.is_empty() {
@@ -709,7 +731,11 @@ impl Lower<'_, '_> {
             if let Ty::Is(known) = &found.ty
                 && !is_assignable(known, &ty)
             {
-                let title = format!("the call returns {}, but this variable holds {}", type_name(&ty), type_name(known));
+                let title = format!(
+                    "the call returns {}, but this variable holds {}",
+                    type_name(&ty),
+                    type_name(known)
+                );
                 let error = self.report.error(&target.span, title);
                 if ty == Type::YesNo && !call.to.eq(&ast::CallTarget::Unsaid) {
                     error.help(
@@ -782,9 +808,11 @@ impl Lower<'_, '_> {
         span: &Span,
     ) {
         if !matches!(self.context, Context::Thread(..)) {
-            self.report
-                .error(span, "`retry` can only be used in a thread of a client, because it takes several \
-                     steps");
+            self.report.error(
+                span,
+                "`retry` can only be used in a thread of a client, because it takes several \
+                     steps",
+            );
             return;
         }
         let backoff = interval.and_then(|it| self.begin_backoff(it));
@@ -817,17 +845,24 @@ impl Lower<'_, '_> {
         if let Context::Action(_) = self.context {
             self.report
                 .error(span, "a server can only `send` from an operation")
-                .note("a server sends on behalf of the client that called the operation, and this \
-                     code does not have a caller");
+                .note(
+                    "a server sends on behalf of the client that called the operation, and this \
+                     code does not have a caller",
+                );
             return;
         }
         if let Some(gather) = &call.gather {
-            self.report
-                .error(&gather.span, "`send` does not wait for responses, so it cannot combine them");
+            self.report.error(
+                &gather.span,
+                "`send` does not wait for responses, so it cannot combine them",
+            );
         }
         if call.enough.is_some() {
             self.report
-                .error(span, "`send` does not wait for responses, so it cannot be used with `from`")
+                .error(
+                    span,
+                    "`send` does not wait for responses, so it cannot be used with `from`",
+                )
                 .help("leave out `from …`; to send to all servers, write `to all`");
             return;
         }

@@ -55,7 +55,10 @@ impl Lower<'_, '_> {
         // anything in those cases.
         if !(has_call || self.report.quiet || self.report.has_failed) {
             self.report
-                .error(first_test, "this tests why a call failed, but there is no call")
+                .error(
+                    first_test,
+                    "this tests why a call failed, but there is no call",
+                )
                 .note("the condition refers to the last call of the same thread or handler")
                 .note("`send` and `await` do not count as calls");
         }

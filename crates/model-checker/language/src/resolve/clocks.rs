@@ -179,8 +179,10 @@ fn report_unbounded_drift(report: &mut Diagnostics, place: u32, name: &str) {
     report
         .in_declaration(place, title)
         .label("with this setting, the clock's error would grow without limit")
-        .note("a drift rate is for timers, waits and leases, and not for readings of `now` that \
-             the code compares")
+        .note(
+            "a drift rate is for timers, waits and leases, and not for readings of `now` that \
+             the code compares",
+        )
         .help(
             "use `offset` to give the maximum clock skew instead, or set the rate only for other \
              clocks, in `[clock.NAME]`",
@@ -188,7 +190,10 @@ fn report_unbounded_drift(report: &mut Diagnostics, place: u32, name: &str) {
 }
 
 fn report_unbounded_offset(report: &mut Diagnostics, place: u32, name: &str) {
-    let title = format!("the offset of the clock of {} must have a limit", quoted(name));
+    let title = format!(
+        "the offset of the clock of {} must have a limit",
+        quoted(name)
+    );
     report
         .in_declaration(place, title)
         .label("the code reads this clock with `now`")
@@ -200,8 +205,10 @@ fn report_unbounded_jumps(report: &mut Diagnostics, place: u32) {
     report
         .in_declaration(place, "the number of clock jumps must have a limit")
         .label("each jump adds to the clock's offset")
-        .note("the number can only be unlimited if the clock never jumps back and the code never \
-             reads it")
+        .note(
+            "the number can only be unlimited if the clock never jumps back and the code never \
+             reads it",
+        )
         .help(Help::replace(
             "write a number, such as `{}`",
             &["times = 1"],
@@ -360,7 +367,10 @@ pub(super) fn check_names(decl: &ModelDecl, program: &Program, report: &mut Diag
                     format!("there is nothing named {} that has a clock", quoted(of)),
                 )
                 .nearest(of, &names)
-                .note(format!("you can set the clock of {}", listed(&names, "and")));
+                .note(format!(
+                    "you can set the clock of {}",
+                    listed(&names, "and")
+                ));
         }
     }
 }

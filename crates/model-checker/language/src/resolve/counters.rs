@@ -16,8 +16,7 @@ const TITLE: &str = "counters do not support arithmetic";
 pub(super) const NO_NUMERIC_VALUE: &str = "a counter has no numeric value: you can only increment it with `raise`, copy it, or \
      compare it with another counter; if you need a number, declare a range such as `0..9`";
 
-pub(super) const COUNTER_IS_A_TYPE: &str =
-    "`counter` is a type: declare `last: counter` under `state`, and increment it with \
+pub(super) const COUNTER_IS_A_TYPE: &str = "`counter` is a type: declare `last: counter` under `state`, and increment it with \
      `raise last`";
 
 impl Lower<'_, '_> {

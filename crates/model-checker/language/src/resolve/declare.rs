@@ -80,7 +80,10 @@ pub(super) fn declare<'p>(
             report.exceed_in_declaration(limits::WORDS, parameter.place);
         }
         if RESERVED.contains(&parameter.name.as_str()) {
-            let title = format!("{} is a reserved word, so it cannot be a name", quoted(&parameter.name));
+            let title = format!(
+                "{} is a reserved word, so it cannot be a name",
+                quoted(&parameter.name)
+            );
             report
                 .in_declaration(parameter.place, title)
                 .note(format!("reserved words: {}", listed(RESERVED, "and")));
@@ -270,13 +273,20 @@ fn kind<'p>(
                 });
             }
             Item::Operation { .. } | Item::When { .. } | Item::Fault { .. } => {
-                misplaced(item, "can only be declared in a service, and not in a client", report);
+                misplaced(
+                    item,
+                    "can only be declared in a service, and not in a client",
+                    report,
+                );
             }
             _ => {}
         }
     }
     if !reject_actions(decl, client.source, report) && threads.is_empty() {
-        let title = format!("the code of the client {} does not have any statements to run", quoted(&client.name));
+        let title = format!(
+            "the code of the client {} does not have any statements to run",
+            quoted(&client.name)
+        );
         report
             .error(&(0..0), title)
             .help("write what the client does, starting for example with `loop` or `thread NAME`");
@@ -297,8 +307,10 @@ fn reject_actions(decl: &ModelDecl, source: u16, report: &mut Diagnostics) -> bo
     for (_, header) in decl.actions(source) {
         report
             .error(header, "an action can only be declared in a service")
-            .help("to let a client do something at any time, write a thread with `wait any` in a \
-                 `loop`");
+            .help(
+                "to let a client do something at any time, write a thread with `wait any` in a \
+                 `loop`",
+            );
     }
     decl.actions(source).next().is_some()
 }
@@ -471,14 +483,22 @@ fn service_state(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
         variable.survives = kind != StateKind::Volatile;
         if kind == StateKind::Durable {
             report
-                .error(&field.name.span, "`durable state` cannot be used in a service")
-                .note("use `state`, which survives a restart of the server, or `volatile state`, \
-                     which a restart resets");
+                .error(
+                    &field.name.span,
+                    "`durable state` cannot be used in a service",
+                )
+                .note(
+                    "use `state`, which survives a restart of the server, or `volatile state`, \
+                     which a restart resets",
+                );
         }
         if let (StateKind::Volatile, Type::Data(_)) = (kind, innermost(&variable.ty)) {
             report
-                .error(&field.name.span, "a `data` variable cannot be volatile, because protected data survives a \
-                     restart")
+                .error(
+                    &field.name.span,
+                    "a `data` variable cannot be volatile, because protected data survives a \
+                     restart",
+                )
                 .help("declare it under `state`; the lock that guards it can still be volatile");
         }
         check_unique(env.fields(service), field, report);
@@ -533,7 +553,10 @@ fn variable(
     };
     if field.guarded_by.is_some() && ty != Type::Data(DataId(0)) {
         report
-            .error(&field.name.span, "`guarded by` can only be used with the type `data`")
+            .error(
+                &field.name.span,
+                "`guarded by` can only be used with the type `data`",
+            )
             .help(Help::new(Change::Remove, "leave out `{}`", &["guarded by"]));
     }
     for per in field.per.iter().rev() {
@@ -622,8 +645,10 @@ fn guards(env: &mut Env<'_>, report: &mut Diagnostics) {
                         &field.name.span,
                         "the data and its lock have different `per` clauses",
                     )
-                    .help("give both the same `per` clause, or name a single lock that guards all \
-                         entries");
+                    .help(
+                        "give both the same `per` clause, or name a single lock that guards all \
+                         entries",
+                    );
                 continue;
             }
             for (position, data) in env.data[DataId::from(first)..]
@@ -653,7 +678,10 @@ fn guard(
             [] => None,
             [only] => Some((only, 1)),
             _ => {
-                let title = format!("the model must say which lock guards {}", quoted(&field.name.node));
+                let title = format!(
+                    "the model must say which lock guards {}",
+                    quoted(&field.name.node)
+                );
                 let names = env.locks.iter().map(|lock| lock.name.as_str());
                 // A table of values usually has a table of locks, and not one lock of that table.
                 let example = match env.locks[LockId(0)].name.split_once('[') {
@@ -662,7 +690,10 @@ fn guard(
                 };
                 report
                     .error(&field.name.span, title)
-                    .note(format!("the model has several locks: {}", listed(names, "and")))
+                    .note(format!(
+                        "the model has several locks: {}",
+                        listed(names, "and")
+                    ))
                     .help(format!(
                         "name the lock after the type, as in `data guarded by {example}`"
                     ));
@@ -705,7 +736,11 @@ fn operations(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
                 });
             }
             Item::Thread { .. } | Item::OnNotice { .. } => {
-                misplaced(item, "can only be declared in a client, and not in a service", report);
+                misplaced(
+                    item,
+                    "can only be declared in a client, and not in a service",
+                    report,
+                );
             }
             _ => {}
         }
@@ -731,7 +766,10 @@ pub(super) fn arguments(
             Owner::Node(_) | Owner::Property => None,
         };
         if let Some(shadowed) = shadowed {
-            let title = format!("{} is already the name of a variable", quoted(&param.name.node));
+            let title = format!(
+                "{} is already the name of a variable",
+                quoted(&param.name.node)
+            );
             report
                 .error(&param.name.span, title)
                 .beside(&shadowed.span, "declared here")
@@ -791,7 +829,10 @@ fn client_state(env: &mut Env<'_>, kind: usize, report: &mut Diagnostics) {
 fn refuse_protected(variable: &VariableEnv, report: &mut Diagnostics) {
     if let Type::Grant(_) | Type::Data(_) = innermost(&variable.ty) {
         report
-            .error(&variable.span, "`grant` and `data` variables can only be declared in a service")
+            .error(
+                &variable.span,
+                "`grant` and `data` variables can only be declared in a service",
+            )
             .help(
                 "to keep a value that the client has read, declare a snapshot of the data, as in \
                  `copy of store.value`",

@@ -130,10 +130,9 @@ impl Lower<'_, '_> {
 
     pub(super) fn unsupported(&mut self, span: &Span, what: &str, instead: &str) -> Typed {
         let title = format!("{what} is not supported in a timed model");
-        self.reject_if_reachable(
-            NotConstant::new(span, title)
-                .help(format!("{instead}; or remove `time.step` to check the model in ticks")),
-        )
+        self.reject_if_reachable(NotConstant::new(span, title).help(format!(
+            "{instead}; or remove `time.step` to check the model in ticks"
+        )))
     }
 
     /// Rejects an operation that compares values, if these contain a timer or an instant.

@@ -181,7 +181,9 @@ impl Lower<'_, '_> {
                     };
                     self.report.error(
                         &expr.span,
-                        format!("this value is {value}, so it can never be in the range {min}..{max}"),
+                        format!(
+                            "this value is {value}, so it can never be in the range {min}..{max}"
+                        ),
                     );
                     return false;
                 }
@@ -253,7 +255,9 @@ impl Lower<'_, '_> {
             .error(&expr.span, "`caller` is not available here")
             .note("only an operation has a caller");
         match self.context {
-            Context::Action(_) => error.help("to refer to a client in a rule, write `for any client c, when …`"),
+            Context::Action(_) => {
+                error.help("to refer to a client in a rule, write `for any client c, when …`")
+            }
             _ => error.help("to refer to the current client, write `me`"),
         };
         Typed::unknown()
@@ -425,9 +429,13 @@ impl Lower<'_, '_> {
             (Ty::None, Ty::Is(ty)) | (Ty::Is(ty), Ty::None) => {
                 if !can_be_none(ty) {
                     let span = left.span.start..right.span.end;
-                    let error = self
-                        .report
-                        .error(&span, format!("{} is never `none`, so this comparison always has the same result", type_name(ty)));
+                    let error = self.report.error(
+                        &span,
+                        format!(
+                            "{} is never `none`, so this comparison always has the same result",
+                            type_name(ty)
+                        ),
+                    );
                     if self.context != Context::Property
                         && let Some(help) = how_to_avoid_none(ty)
                     {
@@ -445,8 +453,10 @@ impl Lower<'_, '_> {
                     let span = left.span.start..right.span.end;
                     self.report
                         .error(&span, format!("{words} cannot be compared"))
-                        .note("instead of snapshots, compare versions (`version of …`); test a \
-                             timer with `is running` or `is over`; compare tables entry by entry");
+                        .note(
+                            "instead of snapshots, compare versions (`version of …`); test a \
+                             timer with `is running` or `is over`; compare tables entry by entry",
+                        );
                     return Typed::unknown();
                 }
                 let (ty, given) = (ty.clone(), given.clone());
@@ -487,7 +497,10 @@ impl Lower<'_, '_> {
             match &typed.ty {
                 Ty::None => {
                     self.report
-                        .error(&side.span, "`none` cannot be compared with `<`, `<=`, `>` or `>=`")
+                        .error(
+                            &side.span,
+                            "`none` cannot be compared with `<`, `<=`, `>` or `>=`",
+                        )
                         .help("to test for `none`, write `is none`");
                     return Typed::unknown();
                 }
@@ -498,7 +511,10 @@ impl Lower<'_, '_> {
                 Ty::Is(ty) => {
                     let words = type_name(ty);
                     self.report
-                        .error(&side.span, format!("{words} cannot be compared with `<`, `<=`, `>` or `>=`"))
+                        .error(
+                            &side.span,
+                            format!("{words} cannot be compared with `<`, `<=`, `>` or `>=`"),
+                        )
                         .note("only numbers, counters and instants are ordered");
                     return Typed::unknown();
                 }
@@ -682,7 +698,10 @@ impl Lower<'_, '_> {
     fn version_of(&mut self, of: &SpannedExpr) -> Typed {
         if self.context.service().is_none() {
             self.report
-                .error(&of.span, "a client cannot read a service's variables directly")
+                .error(
+                    &of.span,
+                    "a client cannot read a service's variables directly",
+                )
                 .help("add an operation to the service that returns `version of …`");
             return Typed::unknown();
         }

@@ -46,9 +46,14 @@ impl Growth {
         }) = self.local
         else {
             report
-                .error(&self.span, "Fencepost cannot work out an upper limit for this duration")
-                .help("compute the duration in a variable that is declared with a range, such as \
-                     `0..9`");
+                .error(
+                    &self.span,
+                    "Fencepost cannot work out an upper limit for this duration",
+                )
+                .help(
+                    "compute the duration in a variable that is declared with a range, such as \
+                     `0..9`",
+                );
             return;
         };
         let title = format!("Fencepost cannot work out the range of {}", quoted(&name));
@@ -56,10 +61,14 @@ impl Growth {
         let mut declare = "declare it with a range under `state`: `{}`".to_string();
         if let Some(value) = recurrence {
             error = error
-                .note("the range of an undeclared variable is derived from the values that are \
-                     assigned to it, so the variable cannot be computed from itself")
-                .help(format!("if you need the new value only once, give it another name: \
-                         `new-{name} = {value}`"));
+                .note(
+                    "the range of an undeclared variable is derived from the values that are \
+                     assigned to it, so the variable cannot be computed from itself",
+                )
+                .help(format!(
+                    "if you need the new value only once, give it another name: \
+                         `new-{name} = {value}`"
+                ));
             declare.insert_str(0, "to keep counting, ");
         }
         let declaration = format!("{name}: 0..9");

@@ -35,8 +35,10 @@ fn too_many_with(declared: &VariableEnv, report: &mut Diagnostics) {
     );
     report
         .error(&declared.span, title)
-        .note("Fencepost explores every combination of initial values, and each server and each \
-             client has its own copy of its variables")
+        .note(
+            "Fencepost explores every combination of initial values, and each server and each \
+             client has its own copy of its variables",
+        )
         .help("use `= any` on fewer variables, or give them fewer values");
 }
 

@@ -115,7 +115,8 @@ fn resolve_once(
     let mut program = lower_all(&mut env, &mut report);
     report.reject_omission();
     if let Some(rule) = program.ambiguous_pause_gap() {
-        let title = "this pause rule cannot have a `gap`, because another rule pauses the same thread";
+        let title =
+            "this pause rule cannot have a `gap`, because another rule pauses the same thread";
         let error = report.in_declaration(decl.adversary.pauses[rule].place, title);
         error.help("let only one pause rule apply to each client");
     }

@@ -19,7 +19,10 @@ pub(super) fn check_name(
     report: &mut Diagnostics,
 ) -> bool {
     if RESERVED.contains(&name.node.as_str()) {
-        let title = format!("{} is a reserved word, so it cannot be a name", quoted(&name.node));
+        let title = format!(
+            "{} is a reserved word, so it cannot be a name",
+            quoted(&name.node)
+        );
         report
             .error(&name.span, title)
             .note(format!("reserved words: {}", listed(RESERVED, "and")));

@@ -66,9 +66,14 @@ fn has_stepless_cycle(
                     let first = places.filter(|at| !code.spans[*at].is_empty()).max();
                     if !found && let Some(first) = first {
                         let error = report
-                            .error(&code.spans[first], "this loop can repeat without ending the step")
-                            .note("a step runs atomically, so the loop could run forever while \
-                                 nothing else happens");
+                            .error(
+                                &code.spans[first],
+                                "this loop can repeat without ending the step",
+                            )
+                            .note(
+                                "a step runs atomically, so the loop could run forever while \
+                                 nothing else happens",
+                            );
                         if is_thread {
                             error.help("put a label, `wait 1` or `continue` into the loop");
                         } else {
@@ -116,7 +121,10 @@ fn calls(code: &Code, services: &TiSlice<ServiceId, Service>, report: &mut Diagn
                 };
                 let (one, two) = (name(call), name(other));
                 let error = report
-                    .error(&code.spans[at], "this step waits for the responses to two calls")
+                    .error(
+                        &code.spans[at],
+                        "this step waits for the responses to two calls",
+                    )
                     .label(format!("{two} can follow {one} in the same step"));
                 // Unrolled iterations share a span.
                 let error = if code.spans[at] == code.spans[first] {

@@ -23,9 +23,14 @@ impl Lower<'_, '_> {
         let found = self.place_to_read(expr)?;
         if found.is_copy {
             self.report
-                .error(&expr.span, "this is part of a copy of a member, so it can only be read")
-                .help("assign the member to a variable first; to change the member, `remove` it \
-                     and `push` the changed copy");
+                .error(
+                    &expr.span,
+                    "this is part of a copy of a member, so it can only be read",
+                )
+                .help(
+                    "assign the member to a variable first; to change the member, `remove` it \
+                     and `push` the changed copy",
+                );
             return None;
         }
         Some(found)
@@ -58,8 +63,10 @@ impl Lower<'_, '_> {
         if self.is_in_shared_grant(&found) {
             self.report
                 .error(&expr.span, "a shared grant cannot be assigned")
-                .help("to add or remove a holder, write for example `push caller to readers` or \
-                     `remove caller from readers`");
+                .help(
+                    "to add or remove a holder, write for example `push caller to readers` or \
+                     `remove caller from readers`",
+                );
             return None;
         }
         Some(found)
@@ -225,8 +232,10 @@ impl Lower<'_, '_> {
         if !words.is_empty() {
             error.note(format!("the possible values are {}", listed(&words, "or")))
         } else if is_word {
-            error.note("this word is a value of a choice type, so it can only be used with a variable \
-                 that is declared with that type")
+            error.note(
+                "this word is a value of a choice type, so it can only be used with a variable \
+                 that is declared with that type",
+            )
         } else {
             error
         }
@@ -238,7 +247,9 @@ impl Lower<'_, '_> {
             let name = self.written(&server);
             self.report
                 .error(&server, "this is a server, not a variable")
-                .help(format!("to call this server, write `at {name}` after the call"));
+                .help(format!(
+                    "to call this server, write `at {name}` after the call"
+                ));
             return None;
         }
         // The table is indexed explicitly here, so the implicit index of `to those where …` must not apply to it.
@@ -251,7 +262,10 @@ impl Lower<'_, '_> {
             return None;
         }
         let Type::Table(domain, member) = found.place.ty.clone() else {
-            let title = format!("this is {}, which cannot be indexed", type_name(&found.place.ty));
+            let title = format!(
+                "this is {}, which cannot be indexed",
+                type_name(&found.place.ty)
+            );
             self.report
                 .error(&base.span, title)
                 .note("only variables declared with `per` can be indexed");
@@ -313,7 +327,10 @@ impl Lower<'_, '_> {
             return None;
         }
         let Type::Record(fields) = &found.place.ty else {
-            let title = format!("this is {}, which does not have fields", type_name(&found.place.ty));
+            let title = format!(
+                "this is {}, which does not have fields",
+                type_name(&found.place.ty)
+            );
             self.report.error(&base.span, title);
             return None;
         };
@@ -363,7 +380,10 @@ impl Lower<'_, '_> {
                     ),
                 )
                 .nearest(&field.node, &operations)
-                .note(format!("available operations: {}", listed(&operations, "and")));
+                .note(format!(
+                    "available operations: {}",
+                    listed(&operations, "and")
+                ));
         }
     }
 
@@ -431,8 +451,15 @@ impl Lower<'_, '_> {
     /// The expression that reads a resolved place.
     pub(super) fn load(&mut self, expr: &SpannedExpr, found: ResolvedPlace) -> Typed {
         if matches!(found.place.ty, Type::Table(..)) && self.is_in_shared_grant(&found) {
-            self.report.error(&expr.span, "a shared grant can have several holders, so it cannot be used as one value").help("test it as you would test a set, as in `caller in readers`, \
-                     `readers is empty` or `length of readers`");
+            self.report
+                .error(
+                    &expr.span,
+                    "a shared grant can have several holders, so it cannot be used as one value",
+                )
+                .help(
+                    "test it as you would test a set, as in `caller in readers`, \
+                     `readers is empty` or `length of readers`",
+                );
             return Typed::unknown();
         }
         self.reads(&found);

@@ -325,8 +325,10 @@ impl ProgramBuilder<'_, '_, '_> {
             let title = format!("{} does not always return a value", quoted(&name.node));
             self.report
                 .error(&name.span, title)
-                .label("the operation can reach its end without `return`, and then responds \
-                     without a value")
+                .label(
+                    "the operation can reach its end without `return`, and then responds \
+                     without a value",
+                )
                 .help("end that path with `return …`, `refuse` or `no answer`");
         }
         let plain = code
@@ -335,11 +337,15 @@ impl ProgramBuilder<'_, '_, '_> {
             .zip(&code.spans)
             .find(|(line, _)| matches!(line, Instruction::Return(given) if given.is_empty()));
         if let Some((_, span)) = plain {
-            self.report.error(
-                span,
-                "the operation returns without a value here, but returns values elsewhere",
-            ).help("return the same number of values everywhere, or write `refuse` to reject the \
-                 request");
+            self.report
+                .error(
+                    span,
+                    "the operation returns without a value here, but returns values elsewhere",
+                )
+                .help(
+                    "return the same number of values everywhere, or write `refuse` to reject the \
+                 request",
+                );
         }
     }
 
@@ -607,7 +613,10 @@ impl ProgramBuilder<'_, '_, '_> {
             return;
         };
         if handlers.iter().any(|other| other.notice == notice) {
-            let title = format!("there are two handlers for the notice {}", quoted(&name.node));
+            let title = format!(
+                "there are two handlers for the notice {}",
+                quoted(&name.node)
+            );
             self.report.error(&name.span, title);
         }
         handlers.push(Handler {
@@ -671,8 +680,10 @@ fn check_delays(
                     span,
                     format!("`{name}` sends notifications, so its message delay must have a limit"),
                 )
-                .note("a notification has the message delay of its service, and this service's \
-                     delay is unlimited")
+                .note(
+                    "a notification has the message delay of its service, and this service's \
+                     delay is unlimited",
+                )
                 .help(add_delay(name, "and for example", "delay = [1, 3]"));
         }
         let (call, sent) = match line {
@@ -699,8 +710,10 @@ fn check_delays(
             report
                 .error(
                     span,
-                    format!("{full} can block, so `send` cannot be used with it while messages \
-                         arrive instantly"),
+                    format!(
+                        "{full} can block, so `send` cannot be used with it while messages \
+                         arrive instantly"
+                    ),
                 )
                 .note("give the service a message delay")
                 .help(help);
@@ -726,8 +739,10 @@ fn sends_at_restart(
             report
                 .error(
                     span,
-                    format!("`on restart` cannot send to `{name}`, because that service has a \
-                         message delay"),
+                    format!(
+                        "`on restart` cannot send to `{name}`, because that service has a \
+                         message delay"
+                    ),
                 )
                 .note("`on restart` runs instantly, so it cannot do anything that takes time")
                 .help("send the request in the first step of a thread instead");
@@ -784,10 +799,10 @@ impl Lower<'_, '_> {
         let typed = self.yes_no(condition);
         if !typed.expr.is_deterministic() {
             let title = "the condition of `when` or `wait until` cannot use `any` or `fresh id`";
-            self.report
-                .error(&condition.span, title)
-                .help("name the value before the condition, as in `for any client c, when …`, or \
-                     choose it in a statement");
+            self.report.error(&condition.span, title).help(
+                "name the value before the condition, as in `for any client c, when …`, or \
+                     choose it in a statement",
+            );
         }
         typed.expr
     }

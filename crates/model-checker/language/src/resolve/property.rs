@@ -107,8 +107,10 @@ impl<'p> Resolver<'_, 'p> {
                         &collection.span,
                         "`for-each` needs a range that does not change",
                     )
-                    .help("let `for-each` go over all possible values, and test in `whenever` \
-                         whether the value is in the collection");
+                    .help(
+                        "let `for-each` go over all possible values, and test in `whenever` \
+                         whether the value is in the collection",
+                    );
                 return None;
             }
         };
@@ -257,10 +259,10 @@ impl Lower<'_, '_> {
                 .help("write, for example, `assert owner is nobody`");
             return;
         };
-        let saved = self
-            .no_calls
-            .replace("an `assert` cannot call an operation; assign the result of the call to a \
-                 variable first");
+        let saved = self.no_calls.replace(
+            "an `assert` cannot call an operation; assign the result of the call to a \
+                 variable first",
+        );
         let expr = self.yes_no(condition).expr;
         self.no_calls = saved;
         if !expr.is_deterministic() {

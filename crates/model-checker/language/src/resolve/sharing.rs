@@ -25,8 +25,11 @@ pub(super) fn permits(
     };
     if permits.is_none() && excluding.is_none() {
         report
-            .error(&field.ty.span, "this shared grant needs `at most` or `excluding`, or it would never make a \
-                 client wait")
+            .error(
+                &field.ty.span,
+                "this shared grant needs `at most` or `excluding`, or it would never make a \
+                 client wait",
+            )
             .help(Help::replace(
                 "write `{}` for a semaphore, or `{}` for a read lock",
                 &["shared grant at most 2", "shared grant excluding writer"],
@@ -75,16 +78,23 @@ pub(super) fn exclusions(env: &mut Env<'_>, service: usize, report: &mut Diagnos
         } else if env.sharing.excluded.get(&other) == Some(&own) {
             report
                 .error(&name.span, format!("{both} already exclude each other"))
-                .help("keep `excluding` on the lock that is used for reading, and give the other \
-                     lock `at most`");
+                .help(
+                    "keep `excluding` on the lock that is used for reading, and give the other \
+                     lock `at most`",
+                );
         } else if indices(env, service, &field.name.node) != indices(env, service, &name.node) {
             report
                 .error(&name.span, format!("{both} have different `per` clauses"))
                 .help("give both the same `per` clause");
         } else if is_agreed(own) != is_agreed(other) {
             report
-                .error(&name.span, format!("one of {both} is stored on each server, but the other is shared by all \
-                         servers"))
+                .error(
+                    &name.span,
+                    format!(
+                        "one of {both} is stored on each server, but the other is shared by all \
+                         servers"
+                    ),
+                )
                 .help("declare both under `state`, or both under `shared`");
         } else {
             let pairs = own.onwards().zip(other.onwards());

@@ -60,9 +60,10 @@ impl Lower<'_, '_> {
             }
             StateWord::Stopped | StateWord::Up | StateWord::Down => {
                 let names = self.own_threads();
-                let error = self
-                    .report
-                    .error(&of.span, "`is stopped` can only be used with a thread of this client");
+                let error = self.report.error(
+                    &of.span,
+                    "`is stopped` can only be used with a thread of this client",
+                );
                 if let ast::Expr::Name(name) = &of.node {
                     error.nearest(name, &names);
                 }
@@ -119,8 +120,10 @@ impl Lower<'_, '_> {
             StateWord::Stopped => stopped,
             StateWord::Running => negated(stopped),
             _ => {
-                self.report
-                    .error(&word.span, "a thread can only be tested with `is running` or `is stopped`");
+                self.report.error(
+                    &word.span,
+                    "a thread can only be tested with `is running` or `is stopped`",
+                );
                 Typed::unknown()
             }
         }

@@ -167,7 +167,9 @@ impl Lower<'_, '_> {
             };
             let error = self.report.error(span, title);
             if what == "return" && self.context.kind().is_some() {
-                error.help("in a thread, use `continue` or `go to` to jump, and `stop` to end the thread");
+                error.help(
+                    "in a thread, use `continue` or `go to` to jump, and `stop` to end the thread",
+                );
             }
         }
         is_here
@@ -236,8 +238,10 @@ impl Lower<'_, '_> {
             return;
         }
         let [target] = targets else {
-            self.report
-                .error(&value.span, "only the results of a call can be assigned to several variables");
+            self.report.error(
+                &value.span,
+                "only the results of a call can be assigned to several variables",
+            );
             return;
         };
         let Some(found) = self.target(target) else {
@@ -348,7 +352,8 @@ impl Lower<'_, '_> {
             let names = self.own_threads();
             let names: Vec<_> = names.iter().map(String::as_str).collect();
             let title = format!("the client does not have a thread {}", quoted(&name.node));
-            self.report.unknown(name, title, "available threads:", &names);
+            self.report
+                .unknown(name, title, "available threads:", &names);
         }
         found
     }
@@ -363,8 +368,10 @@ impl Lower<'_, '_> {
         if let Context::Thread(_, own) = self.context
             && own == thread
         {
-            self.report
-                .error(span, "a thread cannot start itself, because it is already running");
+            self.report.error(
+                span,
+                "a thread cannot start itself, because it is already running",
+            );
             return;
         }
         self.emit

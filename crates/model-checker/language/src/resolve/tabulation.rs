@@ -71,7 +71,8 @@ impl Lower<'_, '_> {
                 "the arguments of `min`, `max` and `round-down` must be numbers or durations, \
                  and can contain at most one variable",
             );
-            let error = error.help("to get the smaller of two variables, write `a if a < b else b`");
+            let error =
+                error.help("to get the smaller of two variables, write `a if a < b else b`");
             is_function.then(|| self.reject_if_reachable(error))
         })
     }
@@ -222,9 +223,10 @@ impl Lower<'_, '_> {
                 "{name} can have more than {MAX_DURATIONS} values, which is too many for this \
                  arithmetic"
             );
-            return Err(NotConstant::new(span, title)
-                .help("limit the value with `min(…, limit)`, or declare a smaller range under \
-                     `state`"));
+            return Err(NotConstant::new(span, title).help(
+                "limit the value with `min(…, limit)`, or declare a smaller range under \
+                     `state`",
+            ));
         }
         let (mut cases, mut ty) = (Vec::new(), None);
         for at in inputs {

@@ -79,7 +79,10 @@ fn a_local_that_is_always_none_is_rejected_where_a_value_is_needed() {
         ("push 1 to x", "`x` is always `none`"),
         ("effect e for x.key", "`x` is always `none`"),
         ("wait x", "this is none, not a number"),
-        ("hold with x", "this is none, but a fencing token must be a counter"),
+        (
+            "hold with x",
+            "this is none, but a fencing token must be a counter",
+        ),
         ("serve x", "this is none, not a snapshot"),
     ] {
         let client = format!("x = none\ns.op\n{statement}");

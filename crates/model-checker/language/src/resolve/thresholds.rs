@@ -148,8 +148,13 @@ fn excess(stamps: &Stamps) -> Option<(String, &'static str)> {
     let longest = 4 * crate::program::timing::MAX_DURATION;
     let mut thresholds = stamps.thresholds.iter();
     if stamps.thresholds.len() > LIMIT {
-        let problem = format!("the code compares instants with more than {LIMIT} different durations between them");
-        Some((problem, "add only constant durations to instants, and not variables"))
+        let problem = format!(
+            "the code compares instants with more than {LIMIT} different durations between them"
+        );
+        Some((
+            problem,
+            "add only constant durations to instants, and not variables",
+        ))
     } else if thresholds.any(|it| !(-longest..=longest).contains(it)) {
         let problem = "the code compares instants with more than 4 years between them";
         Some((problem.to_string(), "use shorter durations"))
@@ -193,10 +198,17 @@ fn report_endless(
     let (code, span) = cause.map_or((fallback, 0..0), |it| (it.0, it.2.clone()));
     report.source = Some(program.codes[code].source);
     report
-        .error(&span, "adding to the same instant again and again is not supported in a timed model")
-        .label(format!("this can be a clock reading plus any of more than {LIMIT} different durations"))
-        .help("compute the instant from the clock each time, as in `due = now + period`; or \
-             remove `time.step` to check the model in ticks");
+        .error(
+            &span,
+            "adding to the same instant again and again is not supported in a timed model",
+        )
+        .label(format!(
+            "this can be a clock reading plus any of more than {LIMIT} different durations"
+        ))
+        .help(
+            "compute the instant from the clock each time, as in `due = now + period`; or \
+             remove `time.step` to check the model in ticks",
+        );
 }
 
 /// The settings of the clocks that the selected code reads.

@@ -128,9 +128,9 @@ pub(super) fn type_of(
             })
         }
         TypeExpr::Client if env.has_only_actions() => {
-            report
-                .error(&ty.span, "the model has no clients")
-                .help("use numbers for the processes, as in `1..3`, or add a `[client.NAME]` table");
+            report.error(&ty.span, "the model has no clients").help(
+                "use numbers for the processes, as in `1..3`, or add a `[client.NAME]` table",
+            );
             None
         }
         TypeExpr::Client => Some(Type::Client),
@@ -239,7 +239,10 @@ fn at_most(
         .filter(|bound| (1..=64).contains(bound));
     if bound.is_none() {
         report
-            .error(&max.span, format!("the maximum size of this {what} is out of range"))
+            .error(
+                &max.span,
+                format!("the maximum size of this {what} is out of range"),
+            )
             .label("must be from 1 to 64");
     }
     bound
@@ -265,8 +268,11 @@ fn record(
             "yes/no", "client", "server", "id", "counter", "timer", "instant", "grant", "data",
         ];
         error
-            .note(format!("the types are {}, ranges of numbers such as `0..9`, choices such as \
-                     `waiting or done`, queues, sets and records", listed(known, "and")))
+            .note(format!(
+                "the types are {}, ranges of numbers such as `0..9`, choices such as \
+                     `waiting or done`, queues, sets and records",
+                listed(known, "and")
+            ))
             .nearest(word, known);
         return None;
     };
@@ -290,13 +296,18 @@ fn record(
         {
             report
                 .error(&field.ty.span, format!("{} contains itself", quoted(inner)))
-                .note("this error also appears if more than 5 records are nested directly inside \
-                     each other");
+                .note(
+                    "this error also appears if more than 5 records are nested directly inside \
+                     each other",
+                );
             return None;
         }
         let field_type = type_of(env, owner, &field.ty, &nested, report)?;
         if let Type::Grant(_) | Type::Data(_) = field_type {
-            report.error(&field.ty.span, "a field of a record cannot have the type `grant` or `data`");
+            report.error(
+                &field.ty.span,
+                "a field of a record cannot have the type `grant` or `data`",
+            );
             return None;
         }
         values += size::values(env, &field_type);
@@ -320,7 +331,10 @@ pub(super) fn domain(
 ) -> Option<(Domain, Type)> {
     let member = type_of(env, owner, ty, "", report)?;
     let Some(domain) = as_domain(&member) else {
-        let title = format!("{} cannot be used here, because Fencepost cannot list all its possible values", type_name(&member));
+        let title = format!(
+            "{} cannot be used here, because Fencepost cannot list all its possible values",
+            type_name(&member)
+        );
         report.error(&ty.span, title).note(BOUNDED);
         return None;
     };
@@ -365,7 +379,10 @@ pub(super) fn initial_value(
         (_, Type::Number { low, high, .. }) => {
             let value = constant_number(env, owner, expr, report)?;
             if !(*low..=*high).contains(&value) {
-                report.error(&expr.span, format!("{value} is not in the range {low}..{high}"));
+                report.error(
+                    &expr.span,
+                    format!("{value} is not in the range {low}..{high}"),
+                );
                 return None;
             }
             Some(Literal::Number(value))
@@ -409,9 +426,18 @@ const MAX_CHOICES: usize = 255;
 fn any(env: &Env<'_>, ty: &Type, span: &ast::Span, report: &mut Diagnostics) -> Option<Literal> {
     match initial_value_count(env, ty) {
         Some(1..=MAX_CHOICES) => return Some(Literal::Any),
-        Some(0) => report.error(span, format!("`= any` must choose {}, but the model does not have one", type_name(ty))),
+        Some(0) => report.error(
+            span,
+            format!(
+                "`= any` must choose {}, but the model does not have one",
+                type_name(ty)
+            ),
+        ),
         Some(values) => report
-            .error(span, format!("`= any` would choose among {values} values, which is too many"))
+            .error(
+                span,
+                format!("`= any` would choose among {values} values, which is too many"),
+            )
             .note(format!("the limit is {MAX_CHOICES}")),
         None => report
             .error(
@@ -539,12 +565,17 @@ pub(super) fn named_lock(
         .map(|one| &one.ty)?;
     for index in indices.into_iter().rev() {
         let Type::Table(Domain::Number(low, high), row) = ty else {
-            report.error(&index.span, "this lock is not a table that is indexed by numbers");
+            report.error(
+                &index.span,
+                "this lock is not a table that is indexed by numbers",
+            );
             return None;
         };
         let Some(offset) = (*low..=*high).position(|it| index.node == Expr::Number(it.into()))
         else {
-            let title = format!("the index must be a number from {low} to {high}, and cannot be a variable");
+            let title = format!(
+                "the index must be a number from {low} to {high}, and cannot be a variable"
+            );
             report
                 .error(&index.span, title)
                 .note("Fencepost must know which lock is meant before the model runs");

@@ -83,9 +83,14 @@ fn unread_local(env: &Env<'_>, variable: &Variable, assigned: &Assigned, report:
         error.help(near);
     } else if is_elsewhere {
         error
-            .note("each operation and each thread has its own local variables, even if they have \
-                 the same name")
-            .help(format!("to share the variable, declare {} under `state`", quoted(name)));
+            .note(
+                "each operation and each thread has its own local variables, even if they have \
+                 the same name",
+            )
+            .help(format!(
+                "to share the variable, declare {} under `state`",
+                quoted(name)
+            ));
     } else if assigned.is_answer {
         error.help(Help::new(
             Change::Remove,

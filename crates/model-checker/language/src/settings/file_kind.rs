@@ -19,8 +19,10 @@ const MODEL_TABLES: [&str; 4] = ["lock", "service", "resource", "adversary"];
 /// If the document is that kind of file. The help names the right subcommand.
 pub fn no_schedule(document: &Node) -> Result<(), SpecError> {
     match (document.entry(SCHEDULE_KEY), model_table(document)) {
-        (Some(entry), None) => Err(wrong_kind(entry, ["schedule", "model"])
-            .help([format!("to run this schedule, use: fencepost run {}", file(entry))])),
+        (Some(entry), None) => Err(wrong_kind(entry, ["schedule", "model"]).help([format!(
+            "to run this schedule, use: fencepost run {}",
+            file(entry)
+        )])),
         _ => Ok(()),
     }
 }

@@ -26,7 +26,9 @@ pub(crate) fn instead_of(word: &str) -> Option<Help> {
         "false" => Help::write("no"),
         "null" | "nil" | "undefined" => Help::write("none"),
         "bool" | "boolean" => Help::write("yes/no"),
-        "number" | "int" | "integer" | "nat" | "uint" => "write the type of a number as a range, such as `0..9`".into(),
+        "number" | "int" | "integer" | "nat" | "uint" => {
+            "write the type of a number as a range, such as `0..9`".into()
+        }
         "elif" | "elsif" | "elseif" => Help::write("else if"),
         "goto" => Help::write("go to"),
         "while" => "use `loop` with `break`, or `wait until`".into(),
@@ -47,7 +49,8 @@ pub(crate) fn instead_of(word: &str) -> Option<Help> {
         ),
         "def" | "func" | "function" | "fn" | "method" => {
             "write `operation` for a request that a service handles, or `procedure` for code \
-             that is used in several places".into()
+             that is used in several places"
+                .into()
         }
         _ => return None,
     })
@@ -87,7 +90,10 @@ mod tests {
             ("if a && b", "write `and`"),
             ("if a || b", "write `or`"),
             ("if !a", "write `not`"),
-            ("if a = b", "`=` is an assignment; to compare two values, write `is`"),
+            (
+                "if a = b",
+                "`=` is an assignment; to compare two values, write `is`",
+            ),
             (
                 "if a:",
                 "leave out the colon: blocks are marked by indentation",

@@ -192,11 +192,16 @@ fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
     let source = &reader.decl.sources[usize::from(decl.source)];
     let declared: Vec<&str> = program_text::declared_faults(&source.code).collect();
     if !declared.contains(&entry.key.as_str()) {
-        let title = format!("{} does not declare a fault {}", quoted(&name), quoted(&entry.key));
+        let title = format!(
+            "{} does not declare a fault {}",
+            quoted(&name),
+            quoted(&entry.key)
+        );
         let label = if program_text::actions(&source.text).contains(&entry.key) {
             "this is an action, and an action can run without being listed here".to_string()
         } else if declared.is_empty() {
-            "the service does not declare any faults; `crash` and `restart` are built in".to_string()
+            "the service does not declare any faults; `crash` and `restart` are built in"
+                .to_string()
         } else {
             let declared = listed(&declared, "and");
             format!("the service declares {declared}; `crash` and `restart` are built in")

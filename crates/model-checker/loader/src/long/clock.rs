@@ -67,8 +67,14 @@ fn clocks(reader: &mut Reader<'_>, of: Option<String>, table: &Field<'_>, entrie
             "offset" => decl.offset = offset(reader, &field).map(|offset| (offset, place)),
             "rate" | "drift" if decl.rate.is_some() => {
                 let title = format!("{} has both `rate` and `drift`", quoted(&table.path));
-                let error = SpecError::at(&entry.key_place, title, "both keys set the speed of the clocks");
-                reader.errors.push(error.help(["remove one of the two keys"]));
+                let error = SpecError::at(
+                    &entry.key_place,
+                    title,
+                    "both keys set the speed of the clocks",
+                );
+                reader
+                    .errors
+                    .push(error.help(["remove one of the two keys"]));
             }
             "rate" => decl.rate = rate::listed(reader, &field).map(|rates| (rates, place)),
             "drift" => decl.rate = rate::of_drift(reader, &field).map(|rates| (rates, place)),
@@ -103,7 +109,9 @@ fn offset(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Offset> {
                 all.push(value);
             }
             if all.is_empty() {
-                reader.errors.push(field.must_be("a list of at least one number"));
+                reader
+                    .errors
+                    .push(field.must_be("a list of at least one number"));
                 return None;
             }
             all.sort_unstable();

@@ -36,7 +36,8 @@ pub(super) fn read(reader: &mut Reader<'_>, entries: &[Entry]) {
     if let Some(service) = services.find(|it| it.delay.is_some_and(is_open))
         && let Some(entry) = delay_entry(entries, &service.name)
     {
-        let title = "a delay without a maximum requires a limit on the number of messages in flight";
+        let title =
+            "a delay without a maximum requires a limit on the number of messages in flight";
         let error = SpecError::at(&entry.node.place, title, "`under-way` is missing");
         let help = "add for example `under-way = 2`, which is the largest number of messages in \
              flight from one thread to one server";

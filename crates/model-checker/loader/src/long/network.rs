@@ -66,10 +66,14 @@ fn of_all(reader: &mut Reader<'_>, entry: &Entry, path: String, what: LossKind) 
     }
     if budget.is_some_and(|budget| budget > 0) && services.len() > 1 {
         let title = format!("a number for `{}` can apply to only one service", entry.key);
-        let error = SpecError::at(&entry.node.place, title, "this model has several services, so name the service");
-        let help = services
-            .first()
-            .map(|name| format!("put this key in the table of one service, for example `[network.{name}]`"));
+        let error = SpecError::at(
+            &entry.node.place,
+            title,
+            "this model has several services, so name the service",
+        );
+        let help = services.first().map(|name| {
+            format!("put this key in the table of one service, for example `[network.{name}]`")
+        });
         reader.errors.push(error.help(help));
         return;
     }

@@ -39,7 +39,10 @@ pub(super) fn read(reader: &mut Reader<'_>, entry: &Entry) {
 
 /// The error for a `partition` key in the table of one service.
 pub(super) fn not_here(entry: &Entry, service: &str) -> SpecError {
-    let title = format!("{} applies to the whole network, and cannot be set for one service", quoted(KEY));
+    let title = format!(
+        "{} applies to the whole network, and cannot be set for one service",
+        quoted(KEY)
+    );
     SpecError::at(&entry.key_place, title, "").help(Some(format!(
         "move it to `[network]`, as in `partition = {{ between = [\"{service}\", …], times = 1 }}`"
     )))
@@ -78,7 +81,10 @@ fn names(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<String>> {
         let word = reader.errors.take(word)?;
         let known = machines(reader);
         if !known.contains(&word) {
-            let title = format!("there is nothing named {} that a partition could separate", quoted(word));
+            let title = format!(
+                "there is nothing named {} that a partition could separate",
+                quoted(word)
+            );
             let label = format!("a partition can separate {}", listed(&known, "and"));
             let error = SpecError::at(&node.place, title, label).help(did_you_mean(word, known));
             reader.errors.push(error);

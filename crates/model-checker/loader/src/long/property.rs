@@ -96,7 +96,12 @@ fn name(entry: &Entry, has_clients: bool) -> Result<String, SpecError> {
         return Ok(name);
     }
     let title = format!("there is already a property {}", quoted(&name));
-    Err(SpecError::at(&entry.key_place, title, "this is the name of a built-in property").help(["choose another name"]))
+    Err(SpecError::at(
+        &entry.key_place,
+        title,
+        "this is the name of a built-in property",
+    )
+    .help(["choose another name"]))
 }
 
 /// Returns the key that decides the kind of a property. Only the keys of a response property (`whenever`, `eventually`, `within`

@@ -65,9 +65,9 @@ fn rate(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Rate> {
                 range.end()
             ));
         let is_too_fine = is_timed && value.is_some_and(|it| it > 0.into());
-        reader
-            .errors
-            .push(error.help(is_too_fine.then_some("for a smaller difference between clocks, use `drift`, as in `drift = \"10ppm\"`")));
+        reader.errors.push(error.help(is_too_fine.then_some(
+            "for a smaller difference between clocks, use `drift`, as in `drift = \"10ppm\"`",
+        )));
     }
     rate
 }
@@ -122,7 +122,8 @@ pub(super) fn of_drift(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec
         .filter(|it| (0.into()..one).contains(it))
         .and_then(|it| one.minus(it).zip(one.plus(it)));
     let Some((slowest, fastest)) = ends else {
-        let allowed = "a fraction that is at least 0 and less than 100%, such as `\"1%\"` or `\"100ppm\"`";
+        let allowed =
+            "a fraction that is at least 0 and less than 100%, such as `\"1%\"` or `\"100ppm\"`";
         reader.errors.push(field.must_be(allowed));
         return None;
     };
@@ -143,9 +144,12 @@ pub(super) fn of_drift(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec
                     .errors
                     .push(times::invalid(field, "it is too close to 100%")),
                 None => reader.errors.push(
-                    times::invalid(field, "in a model that counts ticks, it must be a fraction \
-                         whose denominator is at most 100")
-                        .help(["use a whole percentage, or set `time.step` and give each \
+                    times::invalid(
+                        field,
+                        "in a model that counts ticks, it must be a fraction \
+                         whose denominator is at most 100",
+                    )
+                    .help(["use a whole percentage, or set `time.step` and give each \
                              duration a unit"]),
                 ),
             }

@@ -101,8 +101,15 @@ fn quorum(reader: &mut Reader<'_>, field: &Field<'_>, servers: u8) -> Option<u8>
     let number = reader.number(field, range::SERVERS)?;
     let quorum = u8::try_from(number).ok()?;
     if quorum > servers {
-        let title = format!("{} is {quorum}, but `servers` is only {servers}", quoted(&field.path));
-        let error = SpecError::at(&field.node.place, title, "no client could ever get the lock");
+        let title = format!(
+            "{} is {quorum}, but `servers` is only {servers}",
+            quoted(&field.path)
+        );
+        let error = SpecError::at(
+            &field.node.place,
+            title,
+            "no client could ever get the lock",
+        );
         reader.errors.push(error);
     }
     Some(quorum)
@@ -113,10 +120,10 @@ fn require_quorum(reader: &mut Reader<'_>, fields: &Fields<'_>, source: u16, ser
     let code = &reader.decl.sources[usize::from(source)].code;
     let promises = program_text::grants_per_server(code);
     if servers > 1 && promises && fields.optional("quorum").is_none() {
-        let error = fields
-            .missing("quorum")
-            .note("each server of this service grants the lock independently, so the model must \
-                 say how many servers a client needs");
+        let error = fields.missing("quorum").note(
+            "each server of this service grants the lock independently, so the model must \
+                 say how many servers a client needs",
+        );
         reader.errors.push(error);
     }
 }

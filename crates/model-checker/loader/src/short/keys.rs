@@ -72,20 +72,28 @@ pub(super) const LOCK: &[Key] = &[
         .about("The number of lock servers. A client needs a lease from a majority of them.")
         .takes(|| number(&range::SERVERS)),
     key("ttl", "10")
-        .about("The length of a lease, with a unit or in ticks. A running client needs up to \
-             one tick for each step.")
+        .about(
+            "The length of a lease, with a unit or in ticks. A running client needs up to \
+             one tick for each step.",
+        )
         .takes(|| or_duration(number(&range::TTL))),
     key("token", r#""counter""#)
-        .about("How fencing tokens are made. Each server counts its grants, and the token is \
-             the highest count among the servers of the majority.")
+        .about(
+            "How fencing tokens are made. Each server counts its grants, and the token is \
+             the highest count among the servers of the majority.",
+        )
         .takes(|| one_of(TOKENS.map(|(word, ())| word))),
     key("expiry", r#""clock""#)
-        .about("How a lease ends when nobody releases it: by the server's clock (default), or never.")
+        .about(
+            "How a lease ends when nobody releases it: by the server's clock (default), or never.",
+        )
         .takes(|| one_of(EXPIRIES.map(|(word, _)| word))),
     key("reach", r#""all""#)
-        .about("Which servers an attempt to acquire the lock reaches: `all` (default), or `any` \
+        .about(
+            "Which servers an attempt to acquire the lock reaches: `all` (default), or `any` \
              non-empty subset. `any` needs at most 6 servers, and a number for the `rounds` and \
-             the `attempts` of each client.")
+             the `attempts` of each client.",
+        )
         .takes(|| one_of(REACHES.map(|(word, _)| word))),
     key("durable", "true")
         .about("Whether a server keeps its lease and its counter in a restart (default: true).")
@@ -98,8 +106,10 @@ pub(super) const CLIENT: &[Key] = &[
         .about("The name of the client, which reports and drawings show.")
         .takes(|| json!({ "type": "string", "pattern": client_name() })),
     key("program", r#"["acquire", "read", "write", "release"]"#)
-        .about("The steps of one round of the client's work. The client can be paused before \
-             each step.")
+        .about(
+            "The steps of one round of the client's work. The client can be paused before \
+             each step.",
+        )
         .takes(program_schema),
     key("arrives", r#""any""#)
         .about(
@@ -111,8 +121,10 @@ pub(super) const CLIENT: &[Key] = &[
         .about("How many times the client runs its program. The default is `any`.")
         .takes(|| bound(&range::ROUNDS)),
     key("attempts", r#""any""#)
-        .about("How many times the client tries to acquire the lock in one round. The default \
-             is `any`.")
+        .about(
+            "How many times the client tries to acquire the lock in one round. The default \
+             is `any`.",
+        )
         .takes(|| bound(&range::ATTEMPTS)),
     key("pausable", "true")
         .about("Whether the client can be paused (default: true).")
@@ -121,15 +133,15 @@ pub(super) const CLIENT: &[Key] = &[
 ];
 
 /// Keys of `[resource]`.
-pub(super) const RESOURCE: &[Key] = &[
-    key("fencing", r#""reads""#)
-        .about("What the resource checks before it accepts a write. `off` accepts every write. \
+pub(super) const RESOURCE: &[Key] = &[key("fencing", r#""reads""#)
+    .about(
+        "What the resource checks before it accepts a write. `off` accepts every write. \
              `on` (or `writes`) rejects a token below the highest token seen. `reads` checks \
              and records the tokens of reads too. `strict` also rejects an equal token. `cas` \
              compares versions (optimistic locking). `owner` checks the lock in the same step \
-             as the write. `ask` asks the lock service, and writes in a later step.")
-        .takes(|| one_of(Fencing::words().into_iter().map(|(word, _)| word))),
-];
+             as the write. `ask` asks the lock service, and writes in a later step.",
+    )
+    .takes(|| one_of(Fencing::words().into_iter().map(|(word, _)| word)))];
 
 /// Keys of `[adversary]`.
 pub(super) const ADVERSARY: &[Key] = &[

@@ -88,7 +88,12 @@ fn put_pauses(root: &mut Node, key: &str, entry: &Entry) -> Result<(), SpecError
     } else {
         r#"set the whole table instead: "adversary.pauses" = { count = 1, length = 14 }"#
     };
-    Err(SpecError::at(&entry.key_place, title, "this key exists only if `pauses` is a table").help([both]))
+    Err(SpecError::at(
+        &entry.key_place,
+        title,
+        "this key exists only if `pauses` is a table",
+    )
+    .help([both]))
 }
 
 fn put_client(root: &mut Node, name: &str, key: &str, entry: &Entry) -> Result<(), SpecError> {
@@ -122,9 +127,14 @@ fn unknown(root: &Node, parts: &[&str], entry: &Entry) -> SpecError {
             "a setting cannot replace a whole client",
             "this key does not name a single value",
         )
-        .note(format!("the keys of a client are {}", listed(keys_of("client"), "and")))
-        .help(["name a client and a key, such as `client.A.rounds`, or `client.*.rounds` for \
-             all clients"]),
+        .note(format!(
+            "the keys of a client are {}",
+            listed(keys_of("client"), "and")
+        ))
+        .help([
+            "name a client and a key, such as `client.A.rounds`, or `client.*.rounds` for \
+             all clients",
+        ]),
         ["format"] => format_is_fixed(place),
         ["variant", ..] => SpecError::at(
             place,

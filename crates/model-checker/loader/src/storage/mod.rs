@@ -101,10 +101,12 @@ pub(crate) fn install(root: &mut Node, entry: &Entry) -> Result<(), SpecError> {
         )
     };
     if root.get("storage").is_none() {
-        return Err(refusal("the model does not have a `[storage]` table").help([
-            "name a lock from the catalogue, which `fencepost models` lists",
-            "in your own model, give a service `use = \"library/sql\"`, `s3` or `api`",
-        ]));
+        return Err(
+            refusal("the model does not have a `[storage]` table").help([
+                "name a lock from the catalogue, which `fencepost models` lists",
+                "in your own model, give a service `use = \"library/sql\"`, `s3` or `api`",
+            ]),
+        );
     }
     if let Some(reason) = table::text(root, "not-separate") {
         return Err(refusal(reason).help(["leave out `--storage`"]));
@@ -208,9 +210,15 @@ pub(crate) fn token_settings(root: &Node) -> Result<Vec<Entry>, SpecError> {
         return Ok(Vec::new());
     };
     match table::text(root, "no-token") {
-        Some(reason) => Err(SpecError::at(&rule.place, "this lock does not give out fencing tokens", reason)
-            .help(["use `--fencing cas` or `--fencing issued`, which do not need a token from \
-                 the lock"])),
+        Some(reason) => Err(SpecError::at(
+            &rule.place,
+            "this lock does not give out fencing tokens",
+            reason,
+        )
+        .help([
+            "use `--fencing cas` or `--fencing issued`, which do not need a token from \
+                 the lock",
+        ])),
         None => table::settings(root, "token"),
     }
 }

@@ -168,7 +168,9 @@ fn restart(root: &Node) -> Result<&str, String> {
         table::text(root, "restart-if").filter(is_off),
     ) {
         (None, _) => Err("a lock whose `[storage]` table has the key `restart`".to_owned()),
-        (_, Some(flag)) => Err(format!("`{flag}=true`, because otherwise the lock service does not lose anything in a restart")),
+        (_, Some(flag)) => Err(format!(
+            "`{flag}=true`, because otherwise the lock service does not lose anything in a restart"
+        )),
         (Some(key), None) => Ok(key),
     }
 }
@@ -211,10 +213,10 @@ pub(crate) fn replace_faults(
 ) -> Result<Vec<Entry>, SpecError> {
     let (named, field) = (SingleFault::all_in(entry)?, field(entry));
     if named.len() > 1 && layer == VARIANT_LAYER {
-        return Err(
-            field.error("can name only one fault in a variant, because a variant has one \
-                 expected result for each property")
-        );
+        return Err(field.error(
+            "can name only one fault in a variant, because a variant has one \
+                 expected result for each property",
+        ));
     }
     let restart = restart(root).map(|key| format!("adversary.{key}"));
     if let (true, Err(lacking)) = (named.contains(&SingleFault::Restart), &restart) {
@@ -255,8 +257,9 @@ pub(crate) fn replace_faults(
         SingleFault::LateMessages => late_messages(root, entry, 1),
         SingleFault::Restart => Vec::from_iter(restart.map(|key| set(&key, Value::Whole(1)))),
         SingleFault::LostRenewals => {
-            let renewal = table::text(root, "renewal")
-                .ok_or_else(|| field.error("needs a lock whose `[storage]` table has the key `renewal`"))?;
+            let renewal = table::text(root, "renewal").ok_or_else(|| {
+                field.error("needs a lock whose `[storage]` table has the key `renewal`")
+            })?;
             vec![set(&format!("network.{renewal}.loss"), any)]
         }
         SingleFault::LateRequest => {

@@ -34,16 +34,22 @@ pub(crate) const KEYS: &[Key] = &[
         )
         .takes(words),
     key("restart-if", r#""forgetful""#)
-        .about("A parameter that must be `true` for the lock service to lose any state in that \
-             restart.")
+        .about(
+            "A parameter that must be `true` for the lock service to lose any state in that \
+             restart.",
+        )
         .takes(words),
     key("restart-bound", r#""a restart takes at most 10 s""#)
-        .about("What the model assumes about that restart. The report prints this text above \
-             the table of faults.")
+        .about(
+            "What the model assumes about that restart. The report prints this text above \
+             the table of faults.",
+        )
         .takes(words),
     key("stops", "{ listener = true }")
-        .about("The settings that make the client stop its work when it may have lost the lock. \
-             Any one of them is enough.")
+        .about(
+            "The settings that make the client stop its work when it may have lost the lock. \
+             Any one of them is enough.",
+        )
         .takes(any_table),
     key("lease", r#""ttl""#)
         .about("The parameter to increase if the work takes longer than the lock lasts.")
@@ -52,8 +58,10 @@ pub(crate) const KEYS: &[Key] = &[
         .about("Other settings to try as a fix if the lock fails even without a fault.")
         .takes(any_table),
     key("replaces", r#"["fenced"]"#)
-        .about("The parameters that configure the replaced service. They must stay off with \
-             `--storage`.")
+        .about(
+            "The parameters that configure the replaced service. They must stay off with \
+             `--storage`.",
+        )
         .takes(|| array(words())),
     key("token", "{ fenced = true }")
         .about("The settings that make the lock give out a fencing token.")

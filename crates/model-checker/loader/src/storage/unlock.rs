@@ -50,10 +50,14 @@ pub(crate) fn repair(root: &Node) -> Option<String> {
 pub(crate) fn reject_for_own_work(root: &Node) -> Result<(), SpecError> {
     early(root).map_or(Ok(()), |value| {
         let label = "this model does not call `work-on-storage`";
-        Err(
-            SpecError::at(&value.place, "the setting `unlock` does not apply to this model", label)
-                .help(["to release the lock before the write, move the write below the release \
-                     in the model's code"]),
+        Err(SpecError::at(
+            &value.place,
+            "the setting `unlock` does not apply to this model",
+            label,
         )
+        .help([
+            "to release the lock before the write, move the write below the release \
+                     in the model's code",
+        ]))
     })
 }

@@ -98,8 +98,7 @@ impl<'a> Configuration<'a> {
             ["network", "partition", "length"] => self.length(key, "times")?,
             ["adversary", .., "pauses", "length"] => self.length(key, "count")?,
             ["adversary", "pauses", "count"] if self.node("adversary.pauses").is_some() => {
-                let title =
-                    "`pauses` varies the number of pauses, but this model does not set that \
+                let title = "`pauses` varies the number of pauses, but this model does not set that \
                      number with a `count`";
                 return Err(SpecError::new(title).help([
                     "to vary the length of the pauses, use `pause`",
@@ -162,8 +161,11 @@ impl<'a> Configuration<'a> {
             (None, Some(rule)) if rule.list().is_none() => (Some(rule.value.written()), None),
             _ => {
                 let length = if self.is_timed() { "\"1s\"" } else { "1" };
-                let title = format!("to vary the length, {} must be a single rule that allows \
-                     the fault at least once", quoted(&table));
+                let title = format!(
+                    "to vary the length, {} must be a single rule that allows \
+                     the fault at least once",
+                    quoted(&table)
+                );
                 let help = format!("add --set '{table}={{{budget_key}=1,length={length}}}'");
                 return Err(SpecError::new(title).help([help]));
             }

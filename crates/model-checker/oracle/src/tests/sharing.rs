@@ -359,7 +359,10 @@ fn starvation_is_unknown_if_its_marks_do_not_fit() {
 fn misuse_of_a_shared_grant_is_one_error() {
     let declarations = [
         ("r: shared grant", "needs `at most` or `excluding`"),
-        ("r: shared grant at most 0", "cannot be limited to 0 holders"),
+        (
+            "r: shared grant at most 0",
+            "cannot be limited to 0 holders",
+        ),
         ("r: shared grant excluding r", "cannot exclude itself"),
         ("r: shared grant excluding w", "`w` is not a lock"),
         (
@@ -384,7 +387,10 @@ fn misuse_of_a_shared_grant_is_one_error() {
         ("r[caller] = caller for 2", "cannot be assigned"),
         ("refuse if r is nobody", "cannot be used as one value"),
         ("revoke r", "must say which holder"),
-        ("push caller to w for 2", "only grant a lease on a shared grant"),
+        (
+            "push caller to w for 2",
+            "only grant a lease on a shared grant",
+        ),
         ("push caller to r for 0", "0 ticks"),
         ("w = first of r", "does not have a first member"),
         ("for each c in r\n    w = c", "cannot loop"),

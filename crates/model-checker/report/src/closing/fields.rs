@@ -108,10 +108,13 @@ pub(crate) fn scope(check: &CheckResult, verbose: bool) -> Vec<String> {
                 "The search found a violation, but {limit} stopped it before it could build the counterexample."
             ));
         }
-        scope.push(format!("Other properties may fail too, because {limit} stopped the search."));
+        scope.push(format!(
+            "Other properties may fail too, because {limit} stopped the search."
+        ));
     } else if check.properties().any(PropertyResult::is_skipped) {
-        scope
-            .push("The properties marked unknown may fail too; use --verbose to check them.".to_owned());
+        scope.push(
+            "The properties marked unknown may fail too; use --verbose to check them.".to_owned(),
+        );
     }
     if check.plan.asked_by_name && check.conclusion() == Conclusion::Holds {
         let names = Vec::from_iter(check.properties().map(PropertyResult::name));

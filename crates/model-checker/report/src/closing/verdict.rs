@@ -106,8 +106,10 @@ pub(crate) fn way_out_of_vacuity(check: &CheckResult) -> Option<String> {
     };
     let word = row.word_to_expect()?;
     (check.conclusion() == Conclusion::Unknown).then(|| {
-        format!("{repair} The proof is vacuous: it holds only because the situation never occurs. If \
-             that is intended, write \"{word}\" in a variant's `expect`, as --save-expect does.")
+        format!(
+            "{repair} The proof is vacuous: it holds only because the situation never occurs. If \
+             that is intended, write \"{word}\" in a variant's `expect`, as --save-expect does."
+        )
     })
 }
 

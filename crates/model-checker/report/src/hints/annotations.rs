@@ -33,28 +33,49 @@ pub fn obstacle(row: &PropertyResult) -> Option<String> {
     }
     let (model, program) = (row.model(), &row.model().program);
     let located = match row.search.obstacle(row.id)? {
-        Undecided::Cutoff(Cutoff::MissingWant) => program.missing_want().or_else(|| program.requests_without_want().pop_first()).map(|(code, pc, lock)| {
-            format!(
-                "the model does not say where a client asks for the lock; add `{}` before {}",
-                annotation("want", program, lock),
-                statement(model, code, pc)
-            )
-        }),
-        Undecided::Cutoff(Cutoff::MissingUnder) => program.writes_without_under().first().map(|&(code, pc, lock)| {
-            format!(
-                "a thread's write does not belong to any grant, although its node has had the \
+        Undecided::Cutoff(Cutoff::MissingWant) => program
+            .missing_want()
+            .or_else(|| program.requests_without_want().pop_first())
+            .map(|(code, pc, lock)| {
+                format!(
+                    "the model does not say where a client asks for the lock; add `{}` before {}",
+                    annotation("want", program, lock),
+                    statement(model, code, pc)
+                )
+            }),
+        Undecided::Cutoff(Cutoff::MissingUnder) => program.writes_without_under().first().map(
+            |&(code, pc, lock)| {
+                format!(
+                    "a thread's write does not belong to any grant, although its node has had the \
                  lock; add `{}` where the thread decides to write, before {}",
-                annotation("under", program, lock),
-                statement(model, code, pc)
-            )
-        }),
+                    annotation("under", program, lock),
+                    statement(model, code, pc)
+                )
+            },
+        ),
         Undecided::Cutoff(cutoff) => {
             let pruned = || site(&row.search.found.coverage.as_ref()?.pruned(program), cutoff);
             let site = site(program, cutoff).or_else(pruned);
-            let sites = site.map_or_else(|| candidates(program, cutoff), |(code, pc, _)| vec![(code, pc)]);
-            let places: IndexSet<String> = sites.into_iter().map(|(code, pc)| statement(model, code, pc)).collect();
-            let remedy = if cutoff == Cutoff::NoticeQueue { WAKEUP } else { "" };
-            (!places.is_empty()).then(|| format!("at {}, {}{remedy}", Vec::from_iter(places).join(" or "), cutoff.reason()))
+            let sites = site.map_or_else(
+                || candidates(program, cutoff),
+                |(code, pc, _)| vec![(code, pc)],
+            );
+            let places: IndexSet<String> = sites
+                .into_iter()
+                .map(|(code, pc)| statement(model, code, pc))
+                .collect();
+            let remedy = if cutoff == Cutoff::NoticeQueue {
+                WAKEUP
+            } else {
+                ""
+            };
+            (!places.is_empty()).then(|| {
+                format!(
+                    "at {}, {}{remedy}",
+                    Vec::from_iter(places).join(" or "),
+                    cutoff.reason()
+                )
+            })
         }
         _ => None,
     };

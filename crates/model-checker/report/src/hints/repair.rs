@@ -26,7 +26,8 @@ const fn repair(
 
 const OVERLAPS: &[&str] = &["grant-overlap", "double-grant"];
 
-const ONE_ORDER: &str = "Make all clients take their locks in the same order, for example sorted by key.";
+const ONE_ORDER: &str =
+    "Make all clients take their locks in the same order, for example sorted by key.";
 
 const REPAIRS: &[Repair] = &[
     repair(

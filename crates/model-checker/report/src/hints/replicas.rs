@@ -21,7 +21,8 @@ pub(crate) fn advice(model: &Model, trace: &Trace, witness: &Witness) -> Option<
             split_write(model, trace, *data, missed).or_else(|| {
                 Some(
                     "If the servers store unrelated data, declare each server as a separate \
-                     service".to_owned(),
+                     service"
+                        .to_owned(),
                 )
             })
         }

@@ -51,7 +51,10 @@ fn remedy(model: &Model, code: CodeId, claim: &Claim) -> Option<String> {
     } else {
         "renews, watches or cleans up"
     };
-    text += &format!(". If the thread only {harmless}, write `{}`", thread.as_background);
+    text += &format!(
+        ". If the thread only {harmless}, write `{}`",
+        thread.as_background
+    );
     Some(text)
 }
 

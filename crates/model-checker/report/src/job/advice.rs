@@ -35,7 +35,10 @@ fn with_answer(question: &JobQuestion) -> String {
     let result = if question.passes {
         "the check passes".to_owned()
     } else {
-        format!("the check no longer finds {}", joined(names.collect(), "or"))
+        format!(
+            "the check no longer finds {}",
+            joined(names.collect(), "or")
+        )
     };
     format!("{} If so, {result} with:", question.restatement.question)
 }

@@ -82,7 +82,8 @@ impl Verdict {
             Verdict::NotSafe => "not safe".to_owned(),
             Verdict::LockTooShort => {
                 "safe only while nothing fails, and with these durations your lock can be lost \
-                 without any fault".to_owned()
+                 without any fault"
+                    .to_owned()
             }
             Verdict::SafeOnlyWhileNothingFails => {
                 format!("safe only while nothing fails{exception}")
@@ -290,7 +291,10 @@ fn gap(check: &JobCheck, all: &[JobVerdict<'_>]) -> Option<String> {
     .filter(|names| !names.is_empty())?;
     let covered = match check.assessment.covered_workers {
         0 => "The search did not finish for any number of workers.".to_owned(),
-        count => format!("The search finished for up to {}.", counted(count, "worker")),
+        count => format!(
+            "The search finished for up to {}.",
+            counted(count, "worker")
+        ),
     };
     Some(match check.assessment.cut_off {
         None if !check.failures().is_empty() => format!("Use --property to check {open} too."),

@@ -18,19 +18,25 @@ fn instruction(edit: Edit) -> &'static str {
         Edit::AddKey => "Send an idempotency key with the call (`with key`).",
         Edit::AllowRepeat => "Accept that the call can be repeated.",
         Edit::AllowLoss => "Accept that the call can be lost.",
-        Edit::AddVersion => "Write only if the row's version column has not changed since your read (`if \
-             unchanged`).",
+        Edit::AddVersion => {
+            "Write only if the row's version column has not changed since your read (`if \
+             unchanged`)."
+        }
         Edit::AddToken => "Send the lock's fencing token with the write (`with token`).",
         Edit::AddReadToken => "Make each read store the lock's fencing token in the row too.",
         Edit::JoinReads => "Read in the same transaction as the change (`and`).",
-        Edit::LockInDatabase => "Take the lock in the database that has the rows, for example as an advisory lock.",
+        Edit::LockInDatabase => {
+            "Take the lock in the database that has the rows, for example as an advisory lock."
+        }
         Edit::WaitForLock => {
             "Wait for the lock, or have the message delivered again. The lock must expire after a crash."
         }
         Edit::ExtendLock => "Take the lock before you read, and commit before you unlock.",
-        Edit::Outbox => "Insert a row for the calls into an outbox table, in the transaction of your change. \
+        Edit::Outbox => {
+            "Insert a row for the calls into an outbox table, in the transaction of your change. \
              A second job selects the unsent rows, makes the calls, and marks each row as sent \
-             (`mark done`).",
+             (`mark done`)."
+        }
         Edit::OutboxBeforeCall => {
             "Commit first, and insert a row for the calls into an outbox table in that \
              transaction. A second job selects the unsent rows, makes the calls, and marks each \
@@ -43,16 +49,26 @@ fn instruction(edit: Edit) -> &'static str {
              then store the deduplication record, or mark the row as finished. (`read pending` is \
              a SELECT of the rows that are not finished.)"
         }
-        Edit::CallLast => "Make the call only after the commit. This is possible if no change needs the call's \
-             response.",
+        Edit::CallLast => {
+            "Make the call only after the commit. This is possible if no change needs the call's \
+             response."
+        }
         Edit::JoinWrites => "Commit the changes in one transaction (`and`).",
-        Edit::ClaimWithWrite => "Insert a deduplication record (`claim`: a row with the work's id as its unique key) \
-             in the same transaction as the change.",
-        Edit::RecordLast => "Insert the deduplication record (`mark done`: a row with the work's id) only after \
-             the last change or call.",
-        Edit::ClaimFirst => "Insert a deduplication record (`claim`: a row with the work's id as its unique key) \
-             before the first change or call.",
-        Edit::SortKeys => "Take the locks in the same order in every job, for example sorted by id.",
+        Edit::ClaimWithWrite => {
+            "Insert a deduplication record (`claim`: a row with the work's id as its unique key) \
+             in the same transaction as the change."
+        }
+        Edit::RecordLast => {
+            "Insert the deduplication record (`mark done`: a row with the work's id) only after \
+             the last change or call."
+        }
+        Edit::ClaimFirst => {
+            "Insert a deduplication record (`claim`: a row with the work's id as its unique key) \
+             before the first change or call."
+        }
+        Edit::SortKeys => {
+            "Take the locks in the same order in every job, for example sorted by id."
+        }
         Edit::MoveUnderLock => "Hold the lock during these steps too, with the same lock key.",
         Edit::ReadPrimary => "Read from the primary database, and not from a replica.",
         Edit::Retry => "Repeat a failed run, with the same id, until it succeeds.",

@@ -32,7 +32,9 @@ pub(super) fn sentence(lost: &LostLock, design: &Design) -> String {
     let mut text = job.unwrap_or_default();
     text += &match conditions(|cell| matches!(cell, Cell::Violates(_))) {
         Some(conditions) => format!("{name} is lost {conditions}."),
-        None if lost.awaits_rows() => format!("it is not yet known which faults make a worker lose {name}."),
+        None if lost.awaits_rows() => {
+            format!("it is not yet known which faults make a worker lose {name}.")
+        }
         None => format!("none of the faults that have a result makes a worker lose {name}."),
     };
     // The later sentences of the cause are about the row of `--storage`, which the job may not have.

@@ -17,8 +17,7 @@ use crate::options::ReportOptions;
 const NARROWEST: usize = 12;
 
 /// Explains how the timeline names the values of a row.
-const VERSIONS: &str =
-    "(v0 is a row's initial value, v1 and v2 are later values, and \"from\" means \"computed from\")";
+const VERSIONS: &str = "(v0 is a row's initial value, v1 and v2 are later values, and \"from\" means \"computed from\")";
 
 /// Every step of the counterexample.
 pub(crate) fn in_full(story: &Story, width: usize) -> String {

@@ -116,7 +116,10 @@ pub(crate) fn main_phrases(check: &CheckResult) -> Vec<String> {
         ));
     }
     if program.sharing.fair_polling && check.properties.contains_key(&PropertyId::Starvation) {
-        phrases.push("a client that keeps polling eventually gets a lock that becomes free again and again".to_owned());
+        phrases.push(
+            "a client that keeps polling eventually gets a lock that becomes free again and again"
+                .to_owned(),
+        );
     }
     phrases.retain(|it| !it.is_empty());
     phrases
@@ -178,7 +181,9 @@ fn paces(program: &Program) -> String {
             }
             (false, None) => "one step per tick".to_string(),
             (false, Some(step)) => {
-                format!("a thread that is ready takes its next step within {step}, also after a pause")
+                format!(
+                    "a thread that is ready takes its next step within {step}, also after a pause"
+                )
             }
         };
         (client.name.as_str(), pace)
@@ -377,7 +382,9 @@ mod tests {
         };
         assert_eq!(
             rules("if valid is over\n  x = 2\nassert x is 2", ""),
-            ["`x` is the lowest value that any line assigns if line 11 reads it before it is assigned"]
+            [
+                "`x` is the lowest value that any line assigns if line 11 reads it before it is assigned"
+            ]
         );
         let assigned =
             "if valid is over\n  x = 2\nelse\n  x = any n in 0..2 where n > 1\nassert x is 2";

@@ -62,10 +62,15 @@ pub fn obstacle(row: &PropertyResult) -> Option<String> {
         }
         AbstractionFailure::Imprecise => {
             "the proof for any number of clients uses a simplified model, which reaches a \
-             violation or a bound; that may be a false alarm, or it may need more clients".to_owned()
+             violation or a bound; that may be a false alarm, or it may need more clients"
+                .to_owned()
         }
-        AbstractionFailure::Limit(limit) => format!("{limit} stopped the proof for any number of clients"),
-        AbstractionFailure::Partial(from) => format!("there is no violation with {from} or more clients either"),
+        AbstractionFailure::Limit(limit) => {
+            format!("{limit} stopped the proof for any number of clients")
+        }
+        AbstractionFailure::Partial(from) => {
+            format!("there is no violation with {from} or more clients either")
+        }
     };
     let stopped = stopped.as_ref();
     let stopped = stopped.map(|(count, why)| format!("; with {}, {why}", counted(count, "client")));

@@ -13,7 +13,8 @@ use fencepost_semantics::fairness::idle_handlers_fact;
 use indexmap::IndexSet;
 
 /// The sentence that `sweep` prints for a model that asks for lockstep.
-pub const ASSUMES_LOCKSTEP: &str = "The model assumes lockstep: every thread that is ready takes exactly one step per tick.";
+pub const ASSUMES_LOCKSTEP: &str =
+    "The model assumes lockstep: every thread that is ready takes exactly one step per tick.";
 
 /// The bounds on the length of a step that the proofs need, as phrases.
 pub(crate) fn assumed(check: &CheckResult) -> Vec<String> {
@@ -36,7 +37,9 @@ pub(crate) fn assumed(check: &CheckResult) -> Vec<String> {
     let proves_progress =
         |row: &PropertyResult| row.check().is_liveness() && row.verdict.is_proof();
     if idle_handlers_fact(program).is_some() && check.properties().any(proves_progress) {
-        phrases.push("in proofs of progress, handlers eventually process all their notifications".to_owned());
+        phrases.push(
+            "in proofs of progress, handlers eventually process all their notifications".to_owned(),
+        );
     }
     phrases
 }

@@ -161,7 +161,9 @@ fn lock(check: &CheckResult, advice: &StorageAdvice) -> &'static str {
             "Two clients can believe that they hold the lock even without a fault, and the work \
              can stop forever."
         }
-        Cell::Violates(_) => "Two clients can believe that they hold the lock even without a fault.",
+        Cell::Violates(_) => {
+            "Two clients can believe that they hold the lock even without a fault."
+        }
         _ if stalls => "The work can stop forever.",
         Cell::Holds(_) => "The lock works while there is no fault.",
         Cell::Undecided | Cell::ForgetsNothing | Cell::Error => {

@@ -30,7 +30,11 @@ pub(super) struct Entry<'a> {
 
 impl Entry<'_> {
     fn error(&self, title: impl Into<String>) -> SpecError {
-        SpecError::at(self.place, title, "the jobs cannot follow the path from this entry on")
+        SpecError::at(
+            self.place,
+            title,
+            "the jobs cannot follow the path from this entry on",
+        )
     }
 
     /// Splits the entry into the worker's index (A to Z are 0 to 25) and the words after it. Spaces and letter case make no difference.
@@ -207,10 +211,11 @@ impl<'a> Roster<'a> {
             .ok_or_else(|| entry.error("the other worker that this entry names has not started"))?;
         match self.program.jobs[member.job].trigger {
             Trigger::Request => Err(entry.error("two workers cannot handle the same request")),
-            Trigger::Message if !self.design.faults.contains(&Fault::Redelivery) => {
-                Err(entry.error("two workers cannot handle the same message, because the fault \
-                     `redelivery` is turned off"))
-            }
+            Trigger::Message if !self.design.faults.contains(&Fault::Redelivery) => Err(entry
+                .error(
+                    "two workers cannot handle the same message, because the fault \
+                     `redelivery` is turned off",
+                )),
             _ => self.add(entry, member),
         }
     }
@@ -230,9 +235,12 @@ impl<'a> Roster<'a> {
                 .help(["begin the path with \"A: starts job 1\""]));
         }
         let team = Team::new(&self.program, &self.members);
-        let team = team
-            .ok_or_else(|| first.error("the result cannot be checked, because these workers could \
-                 run one after another in too many different orders"))?;
+        let team = team.ok_or_else(|| {
+            first.error(
+                "the result cannot be checked, because these workers could \
+                 run one after another in too many different orders",
+            )
+        })?;
         Ok(Execution::new(&Arc::new(team)))
     }
 }

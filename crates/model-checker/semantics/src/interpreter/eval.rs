@@ -163,7 +163,9 @@ impl<'a> Run<'a> {
     pub(super) fn ticks(&mut self, frame: &mut Frame, expr: &Expr) -> Fallible<u16> {
         match self.eval(frame, expr)? {
             Value::Number(ticks) => u16::try_from(ticks).map_err(|_| {
-                self.error(format!("the time is {ticks} ticks, but it must be between 0 and 65535"))
+                self.error(format!(
+                    "the time is {ticks} ticks, but it must be between 0 and 65535"
+                ))
             }),
             Value::Timer(left) => Ok(left),
             _ => Err(self.error("the time is not a number of ticks")),
@@ -179,7 +181,9 @@ impl<'a> Run<'a> {
             (Value::Timer(one), Value::Timer(other)) => Ok(one < other),
             (Value::None, _) | (_, Value::None) => Err(ModelError {
                 way_out: Some(NONE_HELP),
-                ..self.error("`none` cannot be compared by size: it is neither more nor less than any value")
+                ..self.error(
+                    "`none` cannot be compared by size: it is neither more nor less than any value",
+                )
             }),
             _ => Err(self.error("these values cannot be compared by size")),
         }
@@ -386,7 +390,9 @@ impl<'a> Run<'a> {
             (Type::Timer(max), Value::Timer(left))
                 if *left > self.longest(*max) && self.program().timing.is_none() =>
             {
-                Err(self.error(format!("a timer is set to {left} ticks, but its maximum is {max}")))
+                Err(self.error(format!(
+                    "a timer is set to {left} ticks, but its maximum is {max}"
+                )))
             }
             _ => Ok(value),
         }

@@ -282,8 +282,10 @@ impl Run<'_> {
         self.signal_all(invocation.map(Signal::CallBegins));
         for server in servers {
             let Some(at) = program.network.link(from, call.service, *server) else {
-                return Err(self.error("a message is sent, but too many messages are already in flight to its \
-                     receiver"));
+                return Err(self.error(
+                    "a message is sent, but too many messages are already in flight to its \
+                     receiver",
+                ));
             };
             let link = program.network.links[at];
             self.check_capacity(at);

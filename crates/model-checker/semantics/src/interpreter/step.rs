@@ -140,7 +140,9 @@ impl Run<'_> {
             } => {
                 let left = self.length(frame, min, max.as_ref())?;
                 if left == 0 && self.program().timing.is_none() {
-                    return Err(self.error("a thread waits for 0 ticks; to wait for the next tick, write `wait 1`"));
+                    return Err(self.error(
+                        "a thread waits for 0 ticks; to wait for the next tick, write `wait 1`",
+                    ));
                 }
                 Next::Yield(pc, self.pace(id, left))
             }

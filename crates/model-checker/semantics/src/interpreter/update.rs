@@ -284,7 +284,9 @@ impl Run<'_> {
             let name = self.declared(frame, place.base).map(|it| &it.name);
             let name = name.map_or("this".to_string(), |name| format!("`{name}`"));
             return Err(ModelError {
-                way_out: Some("if there can be more members, increase the `at most` of its declaration"),
+                way_out: Some(
+                    "if there can be more members, increase the `at most` of its declaration",
+                ),
                 ..self.error(format!("{name} is full: it holds {max} at most"))
             });
         }

@@ -133,7 +133,9 @@ impl Property {
             Property::ForeignRelease => {
                 "a valid lease is ended by another client's or thread's call, or by a late call"
             }
-            Property::BeliefOverlap => "two clients believe that they hold the lock at the same time",
+            Property::BeliefOverlap => {
+                "two clients believe that they hold the lock at the same time"
+            }
             Property::StaleOverwrite => {
                 "a write is accepted under an older lease than an earlier write"
             }
@@ -168,7 +170,9 @@ impl Property {
     pub fn promise(self) -> &'static str {
         match self {
             Property::GrantOverlap => "no two leases of one server ever overlap",
-            Property::DoubleGrant => "no two clients ever have a quorum of valid leases at the same time",
+            Property::DoubleGrant => {
+                "no two clients ever have a quorum of valid leases at the same time"
+            }
             Property::TokenOrder => "every later acquisition gets a higher token",
             Property::ForeignRelease => {
                 "no valid lease is ever ended by another client's or thread's call, or by a late call"

@@ -40,7 +40,10 @@ const PROPERTIES: [(Property, &str); 6] = [
         Property::StaleOverwrite,
         "no write that is made under the lock is ever accepted",
     ),
-    (Property::FalseRejection, "no write is ever made under the lock"),
+    (
+        Property::FalseRejection,
+        "no write is ever made under the lock",
+    ),
 ];
 
 /// For each property and lock, the clients that have taken part in its subject. All search threads share it.

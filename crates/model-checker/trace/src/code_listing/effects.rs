@@ -82,7 +82,9 @@ impl Execution<'_> {
                     } if it == *lock => Some(match (now, token) {
                         (false, _) => "its timer has expired".to_string(),
                         (true, None) => "believes it holds the lock".to_string(),
-                        (true, Some(token)) => format!("believes it holds the lock with token {token}"),
+                        (true, Some(token)) => {
+                            format!("believes it holds the lock with token {token}")
+                        }
                     }),
                     _ => None,
                 });

@@ -86,7 +86,10 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
     } else if let Some(held) = (lost + 1..until).rfind(|it| !believes(*it) && believes(it + 1)) {
         (
             held,
-            format!("{name} starts to believe that it holds the lock at {}", context.time(held)),
+            format!(
+                "{name} starts to believe that it holds the lock at {}",
+                context.time(held)
+            ),
         )
     } else {
         return party.thread.and(refusal(context, party, lock, lost..until));

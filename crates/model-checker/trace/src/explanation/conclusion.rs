@@ -26,11 +26,13 @@ pub(super) fn notes(context: &Context<'_>, witness: &Witness) -> Vec<String> {
         Witness::LostUpdate(it) if it.has_no_basis => vec![
             "The client has not read anything, so its write counts as computed from the initial \
              value. If you did not intend that, mark the write as `blind`, or name the snapshot \
-             that it is computed from with `from`.".to_owned(),
+             that it is computed from with `from`."
+                .to_owned(),
         ],
         Witness::StaleRead(it) if it.has_no_basis => vec![
             "The thread has read nothing, so it serves the initial value. If you did not intend \
-             that, name a snapshot after `serve`.".to_owned(),
+             that, name a snapshot after `serve`."
+                .to_owned(),
         ],
         _ => Vec::new(),
     }
@@ -389,7 +391,10 @@ impl Context<'_> {
             None => format!("a version of {data}"),
         };
         match outdated.missed.first() {
-            Some(write) => format!("{version} that does not include {}", self.action(write, "write")),
+            Some(write) => format!(
+                "{version} that does not include {}",
+                self.action(write, "write")
+            ),
             None => format!("an outdated version of {data}"),
         }
     }

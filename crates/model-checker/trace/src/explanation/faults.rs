@@ -45,7 +45,10 @@ pub(super) fn facts(context: &Context<'_>, parties: &[Party]) -> Vec<Fact> {
     for position in positions {
         for (client, notice) in calls::lost_notices(context.trace, position) {
             let notice = plain(&context.program.notices[usize::from(notice)].name);
-            let text = format!("The notification `{notice}` to {} is lost", context.name(client));
+            let text = format!(
+                "The notification `{notice}` to {} is lost",
+                context.name(client)
+            );
             facts.push(Fact::new(Rank::Cause, position, text));
         }
     }

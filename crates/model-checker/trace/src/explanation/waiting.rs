@@ -221,7 +221,10 @@ fn blocked(
             plain(&program.notices[usize::from(*notice)].name)
         ),
         Instruction::Call(call) => {
-            format!("for the response to `{}`", plain(&program.callee(call).name))
+            format!(
+                "for the response to `{}`",
+                plain(&program.callee(call).name)
+            )
         }
         Instruction::WaitUntil(_) => "at a `wait until`".to_owned(),
         Instruction::Wait { .. } => "at a `wait`".to_owned(),

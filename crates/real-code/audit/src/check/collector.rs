@@ -280,14 +280,20 @@ impl<'a> Collector<'a> {
             let what = match kind {
                 Unmatched::Grant => "grants without a `release` or `lost`",
                 Unmatched::Hold => "`hold` lines without a `drop` or `lost`",
-                Unmatched::Call => "successful renewals, releases or `hold` lines without an \
-                     open grant",
+                Unmatched::Call => {
+                    "successful renewals, releases or `hold` lines without an \
+                     open grant"
+                }
                 Unmatched::Write => "writes for which the history does not have a grant",
-                Unmatched::Seq => "locks or data whose events are ordered by time, because a \
-                     `seq` is repeated",
+                Unmatched::Seq => {
+                    "locks or data whose events are ordered by time, because a \
+                     `seq` is repeated"
+                }
                 Unmatched::SeqAgainstTime => "lines whose `seq` contradicts the times",
-                Unmatched::EarlierHold => "times that a client already held the lock when its \
-                     log began",
+                Unmatched::EarlierHold => {
+                    "times that a client already held the lock when its \
+                     log began"
+                }
             };
             let advice = match kind {
                 Unmatched::Hold if self.timeline.history.logs_only_holds => {

@@ -111,8 +111,10 @@ pub(super) fn regrants(lock: &Lock, found: &mut Collector<'_>) {
                 let lead = lead.min(rival.earliest.since(own.latest));
                 let [client, other] = [renewal, rival.event].map(|it| timeline.client(it));
                 Evidence {
-                    message: format!("{client} renews its lock, although {other} has held the \
-                         lock in the meantime"),
+                    message: format!(
+                        "{client} renews its lock, although {other} has held the \
+                         lock in the meantime"
+                    ),
                     events: vec![own.event, rival.event],
                     skew: timeline.explaining_skew(renewal, rival.event, lead),
                 }

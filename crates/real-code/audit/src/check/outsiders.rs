@@ -153,8 +153,7 @@ pub(super) fn report(intrusions: Vec<Intrusion>, found: &mut Collector<'_>) {
     }));
     found.stop_tolerating(property);
     for (write, verdict) in writes.iter().zip(verdicts) {
-        let reason =
-            ", and the write does not have a `token` or `based-on` that would let a store reject \
+        let reason = ", and the write does not have a `token` or `based-on` that would let a store reject \
              it";
         found.add(property, verdict, write.call, || {
             evidence(write, "writes without a grant", reason)

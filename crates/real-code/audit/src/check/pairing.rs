@@ -79,14 +79,16 @@ fn report(start: Id, events: Vec<Id>, found: &mut Collector<'_>) {
     let client = timeline.client(start);
     let field = (events.first()).and_then(|first| distinguishing_field(timeline, *first, start));
     let field = field.unwrap_or("NAME");
-    found.add(Property::BeliefOverlap, Verdict::Possible, start, || Evidence {
-        message: format!(
-            "{client} gets the lock a second time before it has given up the lock, so two \
+    found.add(Property::BeliefOverlap, Verdict::Possible, start, || {
+        Evidence {
+            message: format!(
+                "{client} gets the lock a second time before it has given up the lock, so two \
              threads or processes with this name may both have held it. Give each of them its \
              own name, or name a field that distinguishes them with `--map client={field}`"
-        ),
-        events,
-        skew: None,
+            ),
+            events,
+            skew: None,
+        }
     });
 }
 

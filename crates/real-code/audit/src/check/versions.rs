@@ -256,8 +256,11 @@ impl<'a> Versions<'a> {
             ),
             (true, false) => (Verdict::Violated, ""),
             (true, true) => (Verdict::Possible, ", but that version is not unique"),
-            (false, _) => (Verdict::Possible, ", but it is not known whether both writes \
-                 succeeded"),
+            (false, _) => (
+                Verdict::Possible,
+                ", but it is not known whether both writes \
+                 succeeded",
+            ),
         };
         found.add(Property::LostUpdate, verdict, second.event, || {
             let [a, b] = [first, second].map(|it| timeline.client(it.event));

@@ -396,9 +396,10 @@ impl Events {
         }
         if has_events {
             let count = other.count;
-            let warning =
-                format!("lines that were not recognised as lock events: {count}, first at \
-                     {name}:{first}{words}");
+            let warning = format!(
+                "lines that were not recognised as lock events: {count}, first at \
+                     {name}:{first}{words}"
+            );
             self.history.warnings.push(warning);
             if dialect.profile.is_some() {
                 let advice = "If a line that does not match any rule takes the lock or writes \

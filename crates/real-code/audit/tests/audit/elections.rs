@@ -191,7 +191,9 @@ fn a_profile_without_a_kind_only_warns_of_a_contradiction() {
         };
         let history = read_with(&log, dialect).unwrap();
         assert_eq!(verdict(&history), expected);
-        assert!(report(&history).warnings[0].contains("acquisition is not logged: 1, first at log:3"));
+        assert!(
+            report(&history).warnings[0].contains("acquisition is not logged: 1, first at log:3")
+        );
     }
 }
 

@@ -50,7 +50,11 @@ fn one_name_is_no_pass_in_any_format() {
         let report = audit(&log);
         let result = report.property(BeliefOverlap);
         assert_eq!(result.verdict, Possible, "{log}");
-        assert!(result.findings[0].message.contains("cannot detect an overlap"));
+        assert!(
+            result.findings[0]
+                .message
+                .contains("cannot detect an overlap")
+        );
         assert_ne!(report.property(GrantOverlap).verdict, NotSeen, "{log}");
     }
     for log in formats([1, 2]) {

@@ -512,7 +512,10 @@ ttl = "{seconds}s"
     .unwrap();
     let expected = read("op=acquire result=ok client=é start=5 end=5 ttl=3s").unwrap();
     assert_eq!((history.len(), history.event(0)), (1, expected.event(0)));
-    assert!(report(&history).warnings[0].starts_with("lines that were not recognised as lock events: 1"));
+    assert!(
+        report(&history).warnings[0]
+            .starts_with("lines that were not recognised as lock events: 1")
+    );
     for (right, wrong, message) in [
         ("when", "if", "1: unknown key `if`"),
         ("\"info|warn\"", "200", "1: expected a string"),

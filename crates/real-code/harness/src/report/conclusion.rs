@@ -26,8 +26,10 @@ fn labelled(label: &str, defects: impl IntoIterator<Item = Defect>) -> String {
 fn similar_design(class: &Class) -> Option<&'static str> {
     Some(match (class.property, class.defects.first()) {
         (Property::UnfinishedWork, Some(Defect::AbandonedWork)) => "a maximum holding time",
-        (Property::SlowHandover, Some(Defect::StalledWaiter)) => "waiting workers to poll, \
-             without being notified of a release",
+        (Property::SlowHandover, Some(Defect::StalledWaiter)) => {
+            "waiting workers to poll, \
+             without being notified of a release"
+        }
         (Property::SlowHandover, _) => "a minimum holding time",
         (_, Some(Defect::SpinningWaiter)) => "polling without a sleep",
         (_, Some(Defect::FatalExit)) => "an exit and a restart",

@@ -26,8 +26,10 @@ fn advice(ambiguity: Ambiguity) -> &'static str {
              time. If it also happens with a longer --lease, check that the release works, and \
              that the waiter does not sleep until the lease ends"
         }
-        Ambiguity::EarlyStop => "Unless you intend such a wide safety margin, check how the \
-             holder computes its deadline",
+        Ambiguity::EarlyStop => {
+            "Unless you intend such a wide safety margin, check how the \
+             holder computes its deadline"
+        }
         Ambiguity::IgnoredRenewal => {
             "Faults are not injected at these renewals, so a broken lock can pass. Change \
              `ignored-requests` or `ignored-patterns` so that the renewals do not match"

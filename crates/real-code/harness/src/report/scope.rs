@@ -36,7 +36,10 @@ impl Report {
     pub(super) fn server_bounds(&self) -> String {
         let (ignored, mut text) = (&self.findings.ignored_requests, String::new());
         if !ignored.is_empty() {
-            text = format!(" Faults were not injected at requests with {}.", alternatives(ignored));
+            text = format!(
+                " Faults were not injected at requests with {}.",
+                alternatives(ignored)
+            );
         }
         text += &self.atomic_statements();
         if self.options.fork && self.status_of_findings() == Status::Passed {
@@ -174,20 +177,20 @@ impl Report {
             )
         });
         let is_interrupted = findings.was_stopped && !findings.has_ended_at_failure;
-        let stopped = (is_interrupted && !findings.examples.is_empty()).then(|| {
-            match &findings.error {
+        let stopped =
+            (is_interrupted && !findings.examples.is_empty()).then(|| match &findings.error {
                 Some(error) => format!(
                     "Warning: an error ended the search, so there may be more findings: {error}"
                 ),
                 None if self.options.application.is_some() => {
                     "Warning: the search was stopped before it could confirm its last findings \
-                     with a second run and with a longer run.".to_owned()
+                     with a second run and with a longer run."
+                        .to_owned()
                 }
                 None => "Warning: the search was stopped before it could confirm its last \
                      findings with a second run."
                     .to_owned(),
-            }
-        });
+            });
         let early_end = self.early_end().filter(|_| findings.was_stopped);
         let early_end = early_end.map(|it| format!("Warning: {it}."));
         let mut warnings = match self.options.application {
@@ -220,9 +223,13 @@ impl Report {
         let lacks_worker = options.server.file().is_some()
             && options.schedule.is_none()
             && options.most_workers() < needed;
-        let releases = lacks_worker.then(|| format!("Warning: the test cannot see this server's \
+        let releases = lacks_worker.then(|| {
+            format!(
+                "Warning: the test cannot see this server's \
              keys, so it needs --workers {needed} to detect a worker that releases another \
-             worker's lock."));
+             worker's lock."
+            )
+        });
         let added_worker = findings.added_worker_obstacle.as_ref().map(|reason| {
             format!(
                 "Warning: the test could not add a second waiting worker, because {reason}. \
@@ -287,14 +294,13 @@ impl Report {
             "A run ends {} leases after its last fault or progress.",
             options.horizon
         );
-        let keepalive = if options.server.relies_on_keepalives()
-            || findings.traits.outlives_isolation
-        {
-            " TCP keepalives are not simulated, so the test does not report a lock that stays \
+        let keepalive =
+            if options.server.relies_on_keepalives() || findings.traits.outlives_isolation {
+                " TCP keepalives are not simulated, so the test does not report a lock that stays \
              with the session of a worker that is cut off."
-        } else {
-            ""
-        };
+            } else {
+                ""
+            };
         let (rounds, servers) = (self.missing_rounds(), self.server_bounds());
         let threads = if findings.traits.has_threads {
             "faults are injected into A's two threads only when they release the lock"
@@ -350,8 +356,10 @@ impl Report {
         // Two waiters can race for the lock only if there are two workers more than permits.
         let takeovers = match options.permits() + 2 {
             needed if options.adds_worker() && findings.added_worker_obstacle.is_none() => {
-                format!("; a second waiting worker in a few schedules (--workers {needed} adds \
-                     it to all schedules)")
+                format!(
+                    "; a second waiting worker in a few schedules (--workers {needed} adds \
+                     it to all schedules)"
+                )
             }
             needed if options.most_workers() < needed => {
                 format!("; one waiting worker (--workers {needed} lets two waiting workers race)")

@@ -75,9 +75,12 @@ impl Report {
             let is_known = findings.examples.contains_key(class);
             (class.property == property && matters && !is_known).then_some(schedule)
         });
-        let unconfirmed =
-            unconfirmed.map(|it| format!("a violation was seen once in {it}, but not when that \
-                 schedule ran again"));
+        let unconfirmed = unconfirmed.map(|it| {
+            format!(
+                "a violation was seen once in {it}, but not when that \
+                 schedule ran again"
+            )
+        });
         unconfirmed
             .or_else(|| self.early_end())
             .or_else(|| self.missing_rival())
@@ -159,8 +162,10 @@ impl Report {
                 "a worker loops without sleeping in {it}, so the remaining schedules with that \
                  kind of fault were skipped"
             ),
-            EarlyEnd::StepLimit => format!("{it} reached the limit of steps before the planned \
-                 end of the run"),
+            EarlyEnd::StepLimit => format!(
+                "{it} reached the limit of steps before the planned \
+                 end of the run"
+            ),
         })
     }
 

@@ -203,7 +203,10 @@ impl<S: Subject> Search<'_, '_, S> {
                 Vec::new(),
                 "the test starts again with fewer imports before the fork",
             ),
-            None => (self.subject.failures(self.findings), "it did not happen again"),
+            None => (
+                self.subject.failures(self.findings),
+                "it did not happen again",
+            ),
         };
         self.pool.show_failures(&failures);
         self.pool.dismiss_failures(reason);

@@ -502,8 +502,10 @@ impl Node {
     fn refuse_real_time(&self, wait: Option<&'static str>) -> Result<()> {
         let advice = match (&self.process, wait) {
             (Some(Process::Preloaded(_)), Some(_)) => "Set `trace = true`",
-            _ => "The virtual clock cannot simulate that call; turn off the server's feature \
-                 that uses it",
+            _ => {
+                "The virtual clock cannot simulate that call; turn off the server's feature \
+                 that uses it"
+            }
         };
         match wait.or(self.clock.real_timer()?) {
             Some(name) => Err(self.error(&format!(

@@ -88,7 +88,8 @@ fn a_pass_names_the_schedules_without_a_round_after_their_fault() {
         let options = format!("--workers 2 --yields 0 --kinds error-reply --workload {bounds}");
         let scope = test(&options, "").scope();
         let mut sentences = scope.split(". ");
-        let sentence = sentences.find(|text| text.starts_with("Taking the lock again after the fault"));
+        let sentence =
+            sentences.find(|text| text.starts_with("Taking the lock again after the fault"));
         let named = sentence.and_then(|text| text.split(" with ").nth(1));
         assert_eq!(named, reason, "{scope}");
     }

@@ -99,7 +99,10 @@ fn bounds(report: &Report) -> String {
 #[ignore = "needs Redis and Python"]
 fn the_scope_has_the_second_round_unless_the_worker_ignores_it() {
     let scope = bounds(&test(WITHOUT_FAULTS, ""));
-    assert!(scope.contains("1 round, and 2 rounds in 1 schedule"), "{scope}");
+    assert!(
+        scope.contains("1 round, and 2 rounds in 1 schedule"),
+        "{scope}"
+    );
     let ignoring = with_habits(WITHOUT_FAULTS, "").unwrap();
     assert_verdict(&ignoring, Status::Passed, "Passed: no violation was found.");
     assert!(

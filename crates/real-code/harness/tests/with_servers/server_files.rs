@@ -264,11 +264,15 @@ fn an_ignored_request_that_keeps_a_rival_out_gets_its_faults() {
     let text = report.text();
     assert!(text.contains("#1 lock: SET SHIPPING"), "{text}");
     assert!(
-        report.scope().contains("not injected at requests with `ECHO`"),
+        report
+            .scope()
+            .contains("not injected at requests with `ECHO`"),
         "{text}"
     );
     assert!(
-        report.json().contains("may be part of their data: `lock: ECHO hello`."),
+        report
+            .json()
+            .contains("may be part of their data: `lock: ECHO hello`."),
         "{text}"
     );
 }

@@ -224,7 +224,11 @@ fn without_a_key_a_write_is_no_evidence_of_a_release() {
             &format!("reported/stored_deadline.py {release}"),
         );
         assert_starts(&report, line);
-        assert!(report.text().contains("did not find a key"), "{}", report.text());
+        assert!(
+            report.text().contains("did not find a key"),
+            "{}",
+            report.text()
+        );
         let warnings = json(&report)["warnings"].to_string();
         assert!(warnings.contains(warning), "{warnings}");
     }
@@ -256,7 +260,11 @@ fn a_server_file_hides_neither_a_renewal_nor_a_release_that_extends() {
         let report = supported(&options, &format!("reported/{script}"));
         assert_starts(&report, line);
         let warnings = json(&report)["warnings"].to_string();
-        assert_eq!(warnings.contains("not injected at these renewals"), warns, "{warnings}");
+        assert_eq!(
+            warnings.contains("not injected at these renewals"),
+            warns,
+            "{warnings}"
+        );
     }
 }
 

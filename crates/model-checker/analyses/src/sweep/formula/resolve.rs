@@ -97,7 +97,12 @@ impl Resolver<'_> {
             }
             _ => {
                 let title = format!("two axes are called {}", quoted(name));
-                let error = error_at(self.text, expr.span.clone(), &title, "this name is ambiguous");
+                let error = error_at(
+                    self.text,
+                    expr.span.clone(),
+                    &title,
+                    "this name is ambiguous",
+                );
                 Err(error.help([format!("say {}", listed(short(), "or"))]))
             }
         }

@@ -190,7 +190,10 @@ pub(super) fn evaluate(
 /// The largest multiple of a unit that is at most a value.
 fn rounded_down(value: Amount, unit: Amount, span: &Span) -> Result<Value, NotConstant> {
     if unit.magnitude() <= 0.into() {
-        return Err(NotConstant::new(span, "the unit of `round-down` must be greater than 0"));
+        return Err(NotConstant::new(
+            span,
+            "the unit of `round-down` must be greater than 0",
+        ));
     }
     let quotient = value
         .apply("/", unit)
@@ -283,8 +286,9 @@ fn binary(
         (BinaryOp::AtLeast, ..) => compared(Fraction::ge),
         (BinaryOp::And, Value::YesNo(a), Value::YesNo(b)) => Ok(Value::YesNo(*a && *b)),
         (BinaryOp::Or, Value::YesNo(a), Value::YesNo(b)) => Ok(Value::YesNo(*a || *b)),
-        (BinaryOp::And | BinaryOp::Or, ..) => {
-            Err(NotConstant::new(span, "both sides of `and` or `or` must be `yes` or `no`"))
-        }
+        (BinaryOp::And | BinaryOp::Or, ..) => Err(NotConstant::new(
+            span,
+            "both sides of `and` or `or` must be `yes` or `no`",
+        )),
     }
 }

@@ -40,8 +40,11 @@ impl Lower<'_, '_> {
                 self.no_calls = outer;
                 if typed.as_ref().is_some_and(|it| !it.expr.is_deterministic()) {
                     self.report
-                        .error(span, "a quantifier (`all`, `some` or `count`) cannot use `any` or \
-                             `fresh id`")
+                        .error(
+                            span,
+                            "a quantifier (`all`, `some` or `count`) cannot use `any` or \
+                             `fresh id`",
+                        )
                         .help("assign that value to a variable first");
                     return Typed::unknown();
                 }
@@ -58,7 +61,10 @@ impl Lower<'_, '_> {
             Formula::CallTimedOut => Some(self.has_call_failed(Failure::TimedOut, span)),
             _ if self.context != Context::Property => {
                 self.report
-                    .error(span, "the conditions `holds` and `at` can only be used in a property")
+                    .error(
+                        span,
+                        "the conditions `holds` and `at` can only be used in a property",
+                    )
                     .note("the code of a client or service can only see its own variables")
                     .help("write the condition as `always` in a `[property.NAME]` table");
                 None

@@ -53,8 +53,13 @@ impl<'a> Lower<'a, '_> {
                 "`me` or `caller`",
                 "name a client, or write `all c in client: …`",
             ),
-            Ast::FreshId => ("`fresh id`", "compare the ids that are stored in variables instead"),
-            Ast::Pick(pick) if !pick.first => ("`any`", "to test several values, use `all` or `some`"),
+            Ast::FreshId => (
+                "`fresh id`",
+                "compare the ids that are stored in variables instead",
+            ),
+            Ast::Pick(pick) if !pick.first => {
+                ("`any`", "to test several values, use `all` or `some`")
+            }
             Ast::Record(..) => ("a record literal", "compare the fields one by one instead"),
             Ast::VersionOf(_) => ABSTRACTED,
             _ => {
@@ -62,9 +67,10 @@ impl<'a> Lower<'a, '_> {
                     .client_literal(expr, expected)
                     .unwrap_or_else(|| self.expr_node(expr, expected));
                 match &typed.expr {
-                    Expr::First(place, _) if matches!(place.ty, Type::Set(..)) => {
-                        ("the first member of a set", "to test the members, use `all` or `some`")
-                    }
+                    Expr::First(place, _) if matches!(place.ty, Type::Set(..)) => (
+                        "the first member of a set",
+                        "to test the members, use `all` or `some`",
+                    ),
                     _ if typed.ty.known().is_some_and(is_abstracted) => ABSTRACTED,
                     _ => return typed,
                 }
@@ -138,7 +144,10 @@ impl<'a> Lower<'a, '_> {
         };
         if let Some(index) = index {
             self.report
-                .error(&index.span, "only the name of a service can have an index here")
+                .error(
+                    &index.span,
+                    "only the name of a service can have an index here",
+                )
                 .help("leave out the index");
             return None;
         }
@@ -177,7 +186,9 @@ impl<'a> Lower<'a, '_> {
             )
             .note(format!("the model has {}", listed(&names, "and")));
         if env.kinds.iter().any(|it| it.name == name) {
-            error.help(format!("name one copy of the client, or write `all c in {name}: …`"));
+            error.help(format!(
+                "name one copy of the client, or write `all c in {name}: …`"
+            ));
         } else {
             error.nearest(name, &names);
         }
@@ -201,8 +212,10 @@ impl<'a> Lower<'a, '_> {
                 self.report
                     .error(
                         &index.span,
-                        format!("the index of a server must be a constant from 1 to {servers}, or a \
-                             variable of `all`, `some` or `count`"),
+                        format!(
+                            "the index of a server must be a constant from 1 to {servers}, or a \
+                             variable of `all`, `some` or `count`"
+                        ),
                     )
                     .help(format!(
                         "write `all s in {name}: …`, and compare `s` where needed"
@@ -215,10 +228,18 @@ impl<'a> Lower<'a, '_> {
     fn missing_server(&mut self, service: ServiceId, span: &Span) {
         let name = self.env.services[usize::from(service)].name;
         self.report
-            .error(span, format!("{} has several servers, so the property must say which server it means", quoted(name)))
+            .error(
+                span,
+                format!(
+                    "{} has several servers, so the property must say which server it means",
+                    quoted(name)
+                ),
+            )
             .help(Help::replace(
-                &format!("write `{{}}` for one server, or `{name}[s]` after `all s in {name}: …` for \
-                     every server"),
+                &format!(
+                    "write `{{}}` for one server, or `{name}[s]` after `all s in {name}: …` for \
+                     every server"
+                ),
                 &[&format!("{name}[1]")],
             ));
     }
@@ -244,15 +265,24 @@ impl<'a> Lower<'a, '_> {
             .partition(|it| it.0 == field.node);
         let Some((name, variable, probe)) = found.pop() else {
             let names: Vec<_> = others.iter().map(|it| it.0.as_str()).collect();
-            let title = format!("{} does not have a variable {}", quoted(&owner), quoted(&field.node));
-            self.report.unknown(field, title, "available variables:", &names);
+            let title = format!(
+                "{} does not have a variable {}",
+                quoted(&owner),
+                quoted(&field.node)
+            );
+            self.report
+                .unknown(field, title, "available variables:", &names);
             return None;
         };
         if !found.is_empty() {
             self.report
                 .error(
                     &field.span,
-                    format!("{} has several variables named {}", quoted(&owner), quoted(&name)),
+                    format!(
+                        "{} has several variables named {}",
+                        quoted(&owner),
+                        quoted(&name)
+                    ),
                 )
                 .help("give each of these variables a different name");
             return None;
@@ -390,7 +420,10 @@ impl<'a> Lower<'a, '_> {
         };
         if count == 0 {
             self.report
-                .error(span, "`holds` needs a lock, but the model does not have one")
+                .error(
+                    span,
+                    "`holds` needs a lock, but the model does not have one",
+                )
                 .help("mark the critical section with `hold` and `drop`");
             return None;
         }
@@ -453,8 +486,13 @@ impl<'a> Lower<'a, '_> {
             return Some((first + to_id::<u8>(position * stride), stride, field));
         }
         self.report
-            .error(&index.span, "this must be a constant that is a valid index of the lock")
-            .help("use a constant or a variable of `all`, `some` or `count`, or leave out the index");
+            .error(
+                &index.span,
+                "this must be a constant that is a valid index of the lock",
+            )
+            .help(
+                "use a constant or a variable of `all`, `some` or `count`, or leave out the index",
+            );
         None
     }
 
@@ -473,7 +511,8 @@ impl<'a> Lower<'a, '_> {
         if !labels.contains(&label.node) {
             let title = format!("this client does not have a label {}", quoted(&label.node));
             let labels: Vec<_> = labels.iter().map(String::as_str).collect();
-            self.report.unknown(label, title, "available labels:", &labels);
+            self.report
+                .unknown(label, title, "available labels:", &labels);
             return None;
         }
         Some(self.dispatch(&subject, &Domain::Client, |lower, client| {

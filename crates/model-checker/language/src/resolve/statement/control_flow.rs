@@ -136,7 +136,10 @@ impl Lower<'_, '_> {
         };
         if !(1..=64).contains(&count) {
             self.report
-                .error(&times.span, format!("this block would be repeated {count} times"))
+                .error(
+                    &times.span,
+                    format!("this block would be repeated {count} times"),
+                )
                 .note("the number after `repeat` must be from 1 to 64");
             return;
         }

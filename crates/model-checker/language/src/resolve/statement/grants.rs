@@ -250,7 +250,9 @@ impl Lower<'_, '_> {
             };
             self.report
                 .error(&expr.span, format!("a lease cannot last {zero}"))
-                .help(format!("use {min}, or leave out `for` to grant the lock until it is released"));
+                .help(format!(
+                    "use {min}, or leave out `for` to grant the lock until it is released"
+                ));
             return None;
         }
         Some(ticks)
@@ -261,8 +263,11 @@ impl Lower<'_, '_> {
             Ty::Is(Type::Grant(lock)) => Some(lock),
             Ty::Is(ref ty) if self.env.sharing.holders_of(ty).is_some() => {
                 self.report
-                    .error(&target.span, "a shared grant can have several holders, so this statement must say \
-                         which holder it means")
+                    .error(
+                        &target.span,
+                        "a shared grant can have several holders, so this statement must say \
+                         which holder it means",
+                    )
                     .help("name the client, as in `revoke readers[c]`");
                 None
             }
@@ -270,8 +275,10 @@ impl Lower<'_, '_> {
                 let words = type_name(ty);
                 self.report
                     .error(&target.span, format!("this is {words}, not a grant"))
-                    .note("this statement needs a variable of the type `grant`; to start a timer, \
-                         write for example `start t for 3`");
+                    .note(
+                        "this statement needs a variable of the type `grant`; to start a timer, \
+                         write for example `start t for 3`",
+                    );
                 None
             }
             Ty::Unknown | Ty::None => {

@@ -59,7 +59,10 @@ impl Lower<'_, '_> {
             .collect();
         if names.is_empty() {
             self.report
-                .error(span, format!("`{what}` needs a lock, but the model does not have one"))
+                .error(
+                    span,
+                    format!("`{what}` needs a lock, but the model does not have one"),
+                )
                 .help("declare a lock as a variable of a service, as in `owner: grant`");
             return None;
         }
@@ -69,7 +72,10 @@ impl Lower<'_, '_> {
             }
             self.report
                 .error(span, format!("this `{what}` must say which lock it means"))
-                .note(format!("the model has several locks: {}", listed(&names, "and")))
+                .note(format!(
+                    "the model has several locks: {}",
+                    listed(&names, "and")
+                ))
                 .help(Help::write(&format!("{what} {}", names[0])));
             return None;
         };
@@ -168,10 +174,15 @@ impl Lower<'_, '_> {
                 && (shape.count > 1 || (shape.of_each_server && servers > 1))
             {
                 self.report
-                    .error(&what.span, "this data has several entries or servers, so `serve` must say which \
-                         value it means")
-                    .help("assign the result of the call to a variable, as in `x = …`, and then \
-                         write `serve x`");
+                    .error(
+                        &what.span,
+                        "this data has several entries or servers, so `serve` must say which \
+                         value it means",
+                    )
+                    .help(
+                        "assign the result of the call to a variable, as in `x = …`, and then \
+                         write `serve x`",
+                    );
                 return;
             }
             let line = Instruction::Serve(Snapshot::LastRead(data));
@@ -190,7 +201,10 @@ impl Lower<'_, '_> {
                 let title = format!("this is {words}, not a snapshot");
                 let error = self.report.error(&what.span, title);
                 if let Some(data) = self.env.data.first() {
-                    error.help(format!("to serve the value that was read last, write `serve {}`", data.name));
+                    error.help(format!(
+                        "to serve the value that was read last, write `serve {}`",
+                        data.name
+                    ));
                 }
             }
         }

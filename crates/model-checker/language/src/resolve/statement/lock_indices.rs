@@ -54,7 +54,10 @@ impl Lower<'_, '_> {
         for index in indices.into_iter().rev() {
             let (None, Type::Table(domain, row)) = (self.env.sharing.holders_of(&ty), ty) else {
                 self.report
-                    .error(&index.span, "this lock has fewer indexes than are given here")
+                    .error(
+                        &index.span,
+                        "this lock has fewer indexes than are given here",
+                    )
                     .help("give one index for each `per` in its declaration");
                 return None;
             };
@@ -68,7 +71,10 @@ impl Lower<'_, '_> {
         }
         if self.env.lock_count(&ty) > 1 {
             self.report
-                .error(&named.span, "this is a table of locks, so the statement must say which lock it means")
+                .error(
+                    &named.span,
+                    "this is a table of locks, so the statement must say which lock it means",
+                )
                 .help(format!(
                     "add an index, as in `{what} {}`",
                     self.env.locks[LockId::from(lock.first)].name

@@ -154,8 +154,11 @@ impl Lower<'_, '_> {
                 Some(found.place)
             }
             _ => {
-                self.report.error(span, "a notice carries at most one value, so it cannot be assigned to \
-                         several variables");
+                self.report.error(
+                    span,
+                    "a notice carries at most one value, so it cannot be assigned to \
+                         several variables",
+                );
                 return;
             }
         };

@@ -47,8 +47,10 @@ impl Lower<'_, '_> {
             let title = format!("the procedure {} calls itself", quoted(&name.node));
             self.report
                 .error(&name.span, title)
-                .note("the code of a procedure is copied to each place that calls it, so a \
-                     procedure cannot be recursive")
+                .note(
+                    "the code of a procedure is copied to each place that calls it, so a \
+                     procedure cannot be recursive",
+                )
                 .help("use `loop` or `repeat`");
             return;
         }

@@ -126,9 +126,14 @@ impl Lower<'_, '_> {
                                 type_name(known)
                             );
                             let error = self.report.error(span, title);
-                            if [known, given].iter().any(|it| matches!(it, Type::Choice { .. })) {
-                                error.help("write `refuse` instead of returning a word, or return two \
-                                     values everywhere, as in `return busy, none`");
+                            if [known, given]
+                                .iter()
+                                .any(|it| matches!(it, Type::Choice { .. }))
+                            {
+                                error.help(
+                                    "write `refuse` instead of returning a word, or return two \
+                                     values everywhere, as in `return busy, none`",
+                                );
                             }
                             known.clone()
                         }

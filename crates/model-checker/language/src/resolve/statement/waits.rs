@@ -54,7 +54,10 @@ impl Lower<'_, '_> {
                     && i32::from(highest) < low
                 {
                     self.report
-                        .error(&max.span, "the upper bound of this wait is less than its lower bound")
+                        .error(
+                            &max.span,
+                            "the upper bound of this wait is less than its lower bound",
+                        )
                         .help("write the lower bound first");
                     return;
                 }
@@ -64,9 +67,14 @@ impl Lower<'_, '_> {
         let is_constant = |it: &Expr| matches!(it, Expr::Value(_));
         if is_first && !(is_constant(&value) && max.as_ref().is_none_or(is_constant)) {
             self.report
-                .error(span, "the wait at the start of a thread needs constant bounds")
-                .help("use numbers or parameters, or put a label before the wait, so that the \
-                     wait begins in the thread's first step");
+                .error(
+                    span,
+                    "the wait at the start of a thread needs constant bounds",
+                )
+                .help(
+                    "use numbers or parameters, or put a label before the wait, so that the \
+                     wait begins in the thread's first step",
+                );
             return;
         }
         if can_be_zero {
@@ -97,9 +105,9 @@ impl Lower<'_, '_> {
             self.only_in(false, "wait until", "a thread or an operation", span);
             return;
         }
-        let saved = self
-            .no_calls
-            .replace("calls are not allowed in this condition, because it is evaluated again and again");
+        let saved = self.no_calls.replace(
+            "calls are not allowed in this condition, because it is evaluated again and again",
+        );
         let condition = self.guard_condition(condition);
         self.no_calls = saved;
         self.emit.line(Instruction::WaitUntil(condition), span);

@@ -231,9 +231,10 @@ impl<'a> Cursor<'a> {
     /// A hint for a commonly misplaced token.
     fn hint(&self) -> Option<Help> {
         let hint = match self.ahead(0)? {
-            Token::Symbol("=") if self.at > 0 => {
-                Help::replace("`=` is an assignment; to compare two values, write `{}`", &["is"])
-            }
+            Token::Symbol("=") if self.at > 0 => Help::replace(
+                "`=` is an assignment; to compare two values, write `{}`",
+                &["is"],
+            ),
             Token::Symbol(":") if self.ahead(1).is_none() => Help::new(
                 Change::Remove,
                 "leave out the colon: blocks are marked by indentation",

@@ -64,7 +64,11 @@ pub(super) fn find(line: &[Lexeme]) -> Option<Increment> {
     };
     let span = line[at].span.start..line[at + 1].span.end;
     Some(Increment {
-        error: Diagnostic::new(span, format!("the language does not have the operator `{sign}{second}`"), ""),
+        error: Diagnostic::new(
+            span,
+            format!("the language does not have the operator `{sign}{second}`"),
+            "",
+        ),
         variable: variable.to_vec(),
         sign,
         amount,
@@ -81,8 +85,11 @@ impl Increment {
         let help = match (sign, self.declared_type(code)) {
             _ if variable.is_empty() => Vec::new(),
             ("*" | "/", _) => vec![
-                format!("write an assignment, such as `x = x {sign} 2`; only one side of `{sign}` \
-                     can be a variable").into(),
+                format!(
+                    "write an assignment, such as `x = x {sign} 2`; only one side of `{sign}` \
+                     can be a variable"
+                )
+                .into(),
             ],
             ("+", Some(TypeExpr::Counter)) => vec![Help::write(&raise)],
             (_, Some(TypeExpr::Counter)) => vec![decrease],

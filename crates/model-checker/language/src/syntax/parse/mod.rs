@@ -138,7 +138,8 @@ fn action_head(line: &mut Cursor<'_>) -> ParseResult<Action> {
     let binders = binders(line)?;
     let condition = line.with_before_clause(true, |it| it.after("when", Cursor::or))?;
     if line.is_at(&["within"]) {
-        let help = "for a step that must happen within a given time, write `rule NAME when … within …`";
+        let help =
+            "for a step that must happen within a given time, write `rule NAME when … within …`";
         return Err(Diagnostic::new(
             line.here(),
             "an action cannot have a deadline",

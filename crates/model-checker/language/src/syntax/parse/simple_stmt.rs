@@ -352,8 +352,10 @@ impl Cursor<'_> {
         let near = near.map(|near| Help::replace("did you mean `{}`?", &[near]));
         let foreign = word.and_then(hints::instead_of);
         Diagnostic::new(span, title, "not understood")
-            .note("each line must be a statement (such as `refuse`, `return`, `write`, `wait` or \
-                 `hold`), an assignment or a call")
+            .note(
+                "each line must be a statement (such as `refuse`, `return`, `write`, `wait` or \
+                 `hold`), an assignment or a call",
+            )
             .help(foreign.or(near))
     }
 }

@@ -116,11 +116,11 @@ impl Parser {
     fn reject_block(&mut self, tree: &Tree<'_>) {
         if let Some(line) = tree.below.first() {
             let span = line.lexemes[0].span.clone();
-            self.errors.push(
-                Diagnostic::new(span, "unexpected indentation", "")
-                    .note("only labels and statements such as `if`, `loop`, `repeat`, `either` \
-                         and `for each` can be followed by an indented block"),
-            );
+            self.errors
+                .push(Diagnostic::new(span, "unexpected indentation", "").note(
+                    "only labels and statements such as `if`, `loop`, `repeat`, `either` \
+                         and `for each` can be followed by an indented block",
+                ));
             self.block(tree.below);
         }
     }

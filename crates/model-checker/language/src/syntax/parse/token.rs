@@ -194,18 +194,25 @@ fn unexpected_character(wrong: char, at: usize) -> Diagnostic {
         return Diagnostic::new(span, title, "unexpected").help([help.into()]);
     }
     if wrong == '"' || wrong == '\'' || is_typographic_quote(wrong) {
-        return Diagnostic::new(span, "quotation marks are not allowed in code", "unexpected")
-            .note("the language does not have strings, so write words without quotes");
+        return Diagnostic::new(
+            span,
+            "quotation marks are not allowed in code",
+            "unexpected",
+        )
+        .note("the language does not have strings, so write words without quotes");
     }
     if let '{' | '}' | ';' = wrong {
-        return Diagnostic::new(span, format!("`{wrong}` is not allowed in code"), "unexpected").help([
-            Help::new(
-                Change::Remove,
-                "leave it out: a statement ends at the end of its line, and blocks are marked by \
+        return Diagnostic::new(
+            span,
+            format!("`{wrong}` is not allowed in code"),
+            "unexpected",
+        )
+        .help([Help::new(
+            Change::Remove,
+            "leave it out: a statement ends at the end of its line, and blocks are marked by \
                  indentation",
-                &[&wrong.to_string()],
-            ),
-        ]);
+            &[&wrong.to_string()],
+        )]);
     }
     let shown: String = wrong.escape_debug().collect();
     Diagnostic::new(

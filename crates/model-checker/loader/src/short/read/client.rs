@@ -25,7 +25,11 @@ pub(super) fn read_all(
     }
     if let Some(node) = nodes.get(MAX_CLIENTS) {
         let title = format!("a model can have at most {MAX_CLIENTS} clients");
-        errors.push(SpecError::at(&node.place, title, "this client exceeds the limit"));
+        errors.push(SpecError::at(
+            &node.place,
+            title,
+            "this client exceeds the limit",
+        ));
     }
     let mut names: Vec<&str> = Vec::new();
     let mut clients = Vec::new();

@@ -71,7 +71,10 @@ fn no_other_loss(root: &Node) -> Result<(), SpecError> {
     let error = contradiction(
         &format!("`lock.reach = \"any\"` already sets `{REACH_KEY}`"),
         Side(&loss.place, "this sets how many requests can be lost"),
-        Side(place(root, "lock", "reach"), "this allows any number of requests to be lost"),
+        Side(
+            place(root, "lock", "reach"),
+            "this allows any number of requests to be lost",
+        ),
     );
     Err(error.help(["remove one of the two settings"]))
 }
@@ -132,7 +135,10 @@ fn no_deadline(root: &Node, client: &ClientSetup, node: &Node) -> Result<(), Spe
             step_place(node, Step::CheckDeadline),
             "there is no deadline to check",
         ),
-        Side(place(root, "lock", "expiry"), "this says that leases never expire"),
+        Side(
+            place(root, "lock", "expiry"),
+            "this says that leases never expire",
+        ),
     ))
 }
 

@@ -14,7 +14,11 @@ pub(super) fn read(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<Step>> 
     let nodes = errors.take(field.list("steps"))?;
     if let Some(node) = nodes.get(MAX_STEPS) {
         let title = format!("a program can have at most {MAX_STEPS} steps");
-        errors.push(SpecError::at(&node.place, title, "this step exceeds the limit"));
+        errors.push(SpecError::at(
+            &node.place,
+            title,
+            "this step exceeds the limit",
+        ));
         return None;
     }
     let steps: Vec<_> = nodes
@@ -61,8 +65,10 @@ fn check_order(before: &[Step], step: Step, node: &Node) -> Result<(), SpecError
             "a program can have only one `acquire`",
             "a second `acquire`",
         )
-        .note("a program describes one round, and the client repeats the program as often as \
-             `rounds` allows")),
+        .note(
+            "a program describes one round, and the client repeats the program as often as \
+             `rounds` allows",
+        )),
         Step::Write if !before.contains(&Step::Read) => Err(SpecError::at(
             &node.place,
             "this `write` does not have a `read` before it",

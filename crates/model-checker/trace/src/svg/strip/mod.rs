@@ -280,7 +280,8 @@ impl<'a> Strip<'a> {
         let legend = self.legend(&lines);
         let legend_y = |line| axis + 2.0 * LINE - PADDING + length(line) * LINE;
         let height = legend_y(legend.last().map_or(0, |it| it.2 + 1)) - PADDING;
-        let description = "The leases, faults, reads and writes, with time running from left to right";
+        let description =
+            "The leases, faults, reads and writes, with time running from left to right";
         let mut canvas = Canvas::new((self.right + MARGIN, height), "Overview", description);
         canvas.define_hatching(id);
         self.draw_axis(&mut canvas, axis);

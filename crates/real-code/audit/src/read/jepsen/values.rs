@@ -88,10 +88,12 @@ pub(super) fn find_refusals(calls: &mut [Call], dialect: &Dialect, history: &mut
             "an `:ok` with a false or empty `:value` is a refusal ({refusals} in all)"
         ));
     }
-    history.warnings.extend(unexplained.map(|line| format!(
-        "an `:ok` with an unknown `:value` counts as a success, as in line {line}; name the \
+    history.warnings.extend(unexplained.map(|line| {
+        format!(
+            "an `:ok` with an unknown `:value` counts as a success, as in line {line}; name the \
          values that mean failure, as in `--map refused=timeout` or `--map refused=nil`"
-    )));
+        )
+    }));
 }
 
 /// The value at a path such as `value.name`. It is null if it is missing.

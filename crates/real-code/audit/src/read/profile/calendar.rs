@@ -76,8 +76,11 @@ impl Stamp {
         };
         match (offset(start, start.local), offset(self, local)) {
             (Some(first), Some(last)) => Ok(local.saturating_add(first.nanos() - last.nanos())),
-            (None, Some(_)) => Err("`end` has a zone, but `start` does not; give the log's time \
-                 zone, as in `--time-zone UTC`".to_owned()),
+            (None, Some(_)) => Err(
+                "`end` has a zone, but `start` does not; give the log's time \
+                 zone, as in `--time-zone UTC`"
+                    .to_owned(),
+            ),
             (_, None) => Ok(local),
         }
     }
@@ -183,10 +186,13 @@ pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log]) {
         history.assume("the times have no zone, so all logs use the same offset from UTC (or pass `--time-zone=FILE=+01:00`)");
     }
     match stamps().map(|it| it.1.missing).max() {
-        Some(Missing::Year) => history.assumptions.push("the times have no year, so the logs end within six months of each other".to_owned()),
+        Some(Missing::Year) => history.assumptions.push(
+            "the times have no year, so the logs end within six months of each other".to_owned(),
+        ),
         Some(Missing::Date) => history.warnings.push(
             "the times have no date, so the results are valid only if the logs end within 12 \
-             hours of each other, and do not have a gap of 22 hours".to_owned(),
+             hours of each other, and do not have a gap of 22 hours"
+                .to_owned(),
         ),
         _ => {}
     }

@@ -168,26 +168,55 @@ pub(super) fn left_behind<'a>(
     usual: &BTreeSet<String>,
 ) -> Option<(&'a Write, Fact)> {
     let fault = record.faults().next_back()?;
-    writes.iter().rev().filter(|it| it.point.at <= fault.from).find_map(|write| {
-        let (node, [key]) = (write.point.node, &write.access.targets[..]) else {
-            return None;
-        };
-        writes.iter().rfind(|it| it.names(node, key)).filter(|it| std::ptr::eq(*it, write))?;
-        let targets = Targets::of_write(write);
-        let later = record.exchanges.iter().filter(|it| it.point.at > fault.from && targets.has_any_of(it));
-        let last = later.clone().rfind(|it| !usual.contains(&it.pattern) && !it.reply.is_empty())?;
-        let alike = Vec::from_iter(later.filter(|it| it.pattern == last.pattern));
-        let has_expired = record.expiries.iter().any(|it| it.at > write.point.at && write.names(it.node, &it.key));
-        let (request, reply) = (&alike[0].request, &alike[0].reply);
-        let sentence = format!(
-            "No copy changes {} after {}, {write}. From {} on, {} gets {} {}. A copy that runs \
+    writes
+        .iter()
+        .rev()
+        .filter(|it| it.point.at <= fault.from)
+        .find_map(|write| {
+            let (node, [key]) = (write.point.node, &write.access.targets[..]) else {
+                return None;
+            };
+            writes
+                .iter()
+                .rfind(|it| it.names(node, key))
+                .filter(|it| std::ptr::eq(*it, write))?;
+            let targets = Targets::of_write(write);
+            let later = record
+                .exchanges
+                .iter()
+                .filter(|it| it.point.at > fault.from && targets.has_any_of(it));
+            let last = later
+                .clone()
+                .rfind(|it| !usual.contains(&it.pattern) && !it.reply.is_empty())?;
+            let alike = Vec::from_iter(later.filter(|it| it.pattern == last.pattern));
+            let has_expired = record
+                .expiries
+                .iter()
+                .any(|it| it.at > write.point.at && write.names(it.node, &it.key));
+            let (request, reply) = (&alike[0].request, &alike[0].reply);
+            let sentence = format!(
+                "No copy changes {} after {}, {write}. From {} on, {} gets {} {}. A copy that runs \
              alone never gets that reply.",
-            quoted(key), place(write.point), place(alike[0].point), quoted(request), quoted(reply), counted(alike.len(), "time"),
-        );
-        let remark = format!("left: no copy changes {} again", quoted(key));
-        (alike.len() > 1 && last.point.at.time > fault.until && !has_expired)
-            .then(|| (write, Fact { position: write.position(), targets, remark, sentence }))
-    })
+                quoted(key),
+                place(write.point),
+                place(alike[0].point),
+                quoted(request),
+                quoted(reply),
+                counted(alike.len(), "time"),
+            );
+            let remark = format!("left: no copy changes {} again", quoted(key));
+            (alike.len() > 1 && last.point.at.time > fault.until && !has_expired).then(|| {
+                (
+                    write,
+                    Fact {
+                        position: write.position(),
+                        targets,
+                        remark,
+                        sentence,
+                    },
+                )
+            })
+        })
 }
 
 /// Whether the write is a Redis command that takes a free key without an expiry.

@@ -20,8 +20,10 @@ pub(super) fn search_again(
     findings: &mut Findings,
 ) -> Result<()> {
     if findings.loose_matches.is_empty() || test.options.schedule.is_some() {
-        findings.warn_of_loose_matches("These requests are not numbered, and the timeline leaves \
-             them out");
+        findings.warn_of_loose_matches(
+            "These requests are not numbered, and the timeline leaves \
+             them out",
+        );
         return Ok(());
     }
     let (mut subject, mut second) = (test.clone(), Findings::default());

@@ -71,13 +71,17 @@ pub(super) fn shared_claim(
     let has_fault = record.faults().next().is_some();
     let (earlier, later) = (place(first.point), place(second.point));
     (!has_fault && patterns(first) == patterns(second)).then(|| Fact {
-            position: second.point.at.step + 1,
-            targets: Targets::default(),
-            remark: format!("both: this request and {earlier} let two copies work at the same \
-                 time"),
-            sentence: format!("Both copies continue after the same request, {earlier} and \
-                 {later}, and then work at the same time."),
-        })
+        position: second.point.at.step + 1,
+        targets: Targets::default(),
+        remark: format!(
+            "both: this request and {earlier} let two copies work at the same \
+                 time"
+        ),
+        sentence: format!(
+            "Both copies continue after the same request, {earlier} and \
+                 {later}, and then work at the same time."
+        ),
+    })
 }
 
 /// Describes the writes whose kind is not `usual`, in the first request since the fault that has such writes.

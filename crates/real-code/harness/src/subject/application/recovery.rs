@@ -313,7 +313,10 @@ impl ApplicationTest {
         Ok(requests.min_by_key(|it| it.interval).map(|request| {
             let text = &request.text;
             let habit = match request.interval {
-                Some(interval) => format!("sends such a request at least every {}", shown_duration(interval)),
+                Some(interval) => format!(
+                    "sends such a request at least every {}",
+                    shown_duration(interval)
+                ),
                 None => "keeps such a request open".to_owned(),
             };
             let message = format!(

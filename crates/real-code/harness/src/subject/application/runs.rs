@@ -149,8 +149,7 @@ impl ApplicationTest {
                 .any(|it| (it.property, &it.message) == (violation.property, &violation.message))
             {
                 let text =
-                    "the run ends; the omitted steps do not change what the check sees"
-                        .to_owned();
+                    "the run ends; the omitted steps do not change what the check sees".to_owned();
                 let end = Step {
                     text,
                     ..end.clone()

@@ -146,7 +146,12 @@ pub(super) fn unfinished(record: &Record) -> Violation {
         Some(breach) => failed_reuse(record, None, breach, record.steps.len()),
         None => {
             let steps = record.holds.last().map_or(0, |hold| hold.from.step);
-            failed_reuse(record, None, "the workers keep running, and never finish or wait", steps)
+            failed_reuse(
+                record,
+                None,
+                "the workers keep running, and never finish or wait",
+                steps,
+            )
         }
     }
 }

@@ -212,18 +212,23 @@ impl Subject for Workers {
             if property == Property::UseAfterFault {
                 if outcome.observations.without_rival.contains(&property) {
                     // This reason replaces "no round has followed a fault", which this schedule has made untrue.
-                    let reason =
-                        "the test cannot see a release, and no other worker was waiting for a \
+                    let reason = "the test cannot see a release, and no other worker was waiting for a \
                          release after a fault";
                     let (count, first_reason) = findings.unjudged.entry(property).or_default();
                     (*count, *first_reason) = (*count + 1, reason);
                 } else if !has_fault || starts.iter().all(Option::is_none) {
-                    findings.count_unjudged(property, "no worker took the lock again after a \
-                         fault");
+                    findings.count_unjudged(
+                        property,
+                        "no worker took the lock again after a \
+                         fault",
+                    );
                 }
             } else if property == Property::SecondUse && (is_again || !has_added_round) {
-                findings.count_unjudged(property, "no schedule made a worker take the lock a \
-                     second time");
+                findings.count_unjudged(
+                    property,
+                    "no schedule made a worker take the lock a \
+                     second time",
+                );
             } else if let Some(reason) = judge.why_not_judged(property, &outcome.observations) {
                 findings.count_unjudged(property, reason);
             }
@@ -233,9 +238,10 @@ impl Subject for Workers {
     /// Only warns about ignored requests that may have been matched by their data. A search with faults at those requests would prove
     /// nothing, because the judge would mistake heartbeats for renewals.
     fn guard_pass(&self, _: &mut Pool<'_>, findings: &mut Findings) -> Result<()> {
-        findings
-            .warn_of_loose_matches("Faults were not injected at these requests, so a broken lock \
-                 can pass if it uses them");
+        findings.warn_of_loose_matches(
+            "Faults were not injected at these requests, so a broken lock \
+                 can pass if it uses them",
+        );
         Ok(())
     }
 

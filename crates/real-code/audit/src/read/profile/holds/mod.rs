@@ -161,10 +161,14 @@ pub(super) fn follow(
         ));
     }
     let advice = match kind {
-        Some(Kind::Election) => "The audit assumes that the process held the lock before each \
-             such line, or possibly held it if the line is a `drop`",
-        _ => "The audit does not count these processes as holders; check that no lines are \
-             missing",
+        Some(Kind::Election) => {
+            "The audit assumes that the process held the lock before each \
+             such line, or possibly held it if the line is a `drop`"
+        }
+        _ => {
+            "The audit does not count these processes as holders; check that no lines are \
+             missing"
+        }
     };
     history.warn(
         "lines that give up a lock whose acquisition is not logged",
@@ -448,9 +452,10 @@ impl<'a> Holder<'a> {
         if !self.history.has_possible_extents {
             return;
         }
-        self.history
-            .assume("a holder that does not log giving up the lock stops holding it after the \
-                 last line of its process");
+        self.history.assume(
+            "a holder that does not log giving up the lock stops holding it after the \
+                 last line of its process",
+        );
         let (from, until) = (self.time(last), next.map_or(Nanos::MAX, |it| self.time(it)));
         let lines = self.lines_in(from.saturating_add(1), until);
         let pid = self.marks[last].pid;

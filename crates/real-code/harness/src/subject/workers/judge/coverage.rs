@@ -24,8 +24,10 @@ impl Judge<'_> {
         };
         Some(match property {
             Property::Audited(Audited::BeliefOverlap) => return None,
-            _ if self.has_two_holding_threads() => "two threads of one worker use the lock at \
-                 the same time",
+            _ if self.has_two_holding_threads() => {
+                "two threads of one worker use the lock at \
+                 the same time"
+            }
             UnfinishedWork if self.traits.ignores_work => "a worker ignores the length of its work",
             UnexpectedError | UnfinishedWork | SlowHandover | WaitingCost | GrowingLease
             | RenewalMargin

@@ -65,7 +65,10 @@ impl Judge<'_> {
                 "it lost the lock",
             )
         } else {
-            (self.replacement(hold)?, "another worker began to use the lock")
+            (
+                self.replacement(hold)?,
+                "another worker began to use the lock",
+            )
         };
         let (name, leases) = (worker_name(hold.worker), self.long_since(lost)?);
         let message =
