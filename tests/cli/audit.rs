@@ -233,7 +233,7 @@ release,{result},A,200,300"
         );
         stdout(&audit(&history, &["--format=html"]))
     });
-    let answers = |page: &str| page.matches(r#"data-arrow="answer""#).count();
+    let answers = |page: &str| page.matches(r#"data-arrow="response""#).count();
     assert_eq!(
         [&ok, &unknown, &refused].map(|page| answers(page)),
         [6, 4, 6]

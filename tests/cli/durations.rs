@@ -58,7 +58,7 @@ fn invalid_drifts_name_the_cause() {
         );
     }
     let line = format!("check {DRIFT} --set drift=100%");
-    shows(&line, 2, &["not `100%`"]);
+    shows(&line, 2, &["cannot be `100%`"]);
     shows(
         "check --set drift=100ppm",
         2,

@@ -87,7 +87,7 @@ fn a_replayed_leak_is_explained_as_a_leak() {
         shows(
             &run_in(&directory, command),
             1,
-            &["Only a running client in code marked `indefinitely` may do that"],
+            &["although it is not a running leader that keeps it on purpose"],
         );
     }
 }

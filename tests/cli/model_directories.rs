@@ -58,7 +58,11 @@ fn a_link_is_not_followed_and_is_named_if_it_hides_a_model() {
         std::os::unix::fs::symlink(target, directory.path().join(link)).unwrap();
     }
     let output = run_in(&directory, "check locks --recursive");
-    shows(&output, 0, &["skipped the models in locks/linked; name"]);
+    shows(
+        &output,
+        0,
+        &["skipped the models in locks/linked; to include"],
+    );
 }
 
 #[test]

@@ -327,7 +327,7 @@ fn a_pause_can_last_up_to_the_models_maximum() {
         assert_eq!(execution.writes(ClientId(0)), [(16, true)], "{length}");
     }
     let error = execution(&schedule_text(13)).unwrap_err();
-    assert!(error.contains("13 ticks at most"), "{error}");
+    assert!(error.contains("at most 13 ticks"), "{error}");
 }
 
 #[test]

@@ -125,7 +125,9 @@ fn a_read_under_the_lock_must_not_come_from_an_earlier_snapshot() {
     passes_if(
         "on request: read user; lock; read credit; write credit; unlock | on request: write user",
         "--set only-fault=none --property lost-update",
-        &["`read credit` must not reuse an earlier fetch, an ORM's cache or an old snapshot"],
+        &[
+            "`read credit` must get current data, and must not reuse an earlier fetch, an ORM's cache or an old snapshot",
+        ],
     );
 }
 
@@ -138,7 +140,9 @@ fn a_locked_read_must_not_come_from_the_cache_of_an_orm() {
         passes_if(
             job,
             "",
-            &["`read credit` must not reuse an earlier fetch, an ORM's cache"],
+            &[
+                "`read credit` must get current data, and must not reuse an earlier fetch, an ORM's cache",
+            ],
         );
     }
 }
@@ -149,7 +153,7 @@ fn transactions_cannot_choose_between_row_locks_and_serializable() {
         "on request: read x, y and write x | on request: read x, y and write y",
         "",
         &[
-            "`read x, y` must not reuse",
+            "`read x, y` must get current data, and must not reuse",
             "Read `x` and `y` with `FOR UPDATE` in every transaction",
             "No other code may change `x` or `y`",
         ],
@@ -284,7 +288,7 @@ fn a_lock_has_conditions_only_if_the_result_relies_on_it() {
         NO_FAULT,
         &[
             "Commit `write row` before `unlock`",
-            "`read row` must not reuse",
+            "`read row` must get current data, and must not reuse",
             "All work that takes `lock` for `row` must use the same key",
             "No other code may change `row`",
         ],
@@ -393,7 +397,7 @@ fn a_failing_report_says_which_column_relies_on_each_condition() {
             "With the fix: `mail` must remember",
             "In both cases: Identify a run",
             "As it is: Commit `mark done` before `unlock`",
-            "As it is: `skip if done` must not reuse",
+            "As it is: `skip if done` must get current data, and must not reuse",
             "As it is: All instances of a job must use the same key",
             "As it is: Keep the record",
         ],

@@ -148,7 +148,7 @@ fn a_lost_answer_names_its_step_and_is_drawn_as_lost() {
     );
     // `try lock` and `skip if done` have got their answers.
     let before = own.split_once(LOST).unwrap().0;
-    assert_eq!(before.matches("data-arrow=\"answer\"").count(), 2);
+    assert_eq!(before.matches("data-arrow=\"response\"").count(), 2);
     assert_eq!(own.matches(LOST).count(), 2, "once in each layout");
 
     let (own, _) = drawings(job, "--set only-fault=crash", "duplicate-effect");

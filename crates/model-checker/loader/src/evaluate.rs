@@ -375,7 +375,7 @@ mod tests {
         for (text, why) in [
             ("", "missing"),
             ("1 +", "missing"),
-            ("1.2.3", "malformed"),
+            ("1.2.3", "not a valid number"),
             ("ttl / 0", "divides by zero"),
             ("(1", "`)` is missing"),
             ("1 2", "not expected at this place"),

@@ -76,7 +76,7 @@ fn invalid_partitions_and_delays_are_rejected() {
     for (network, expected) in [
         (
             "[network.lock]\npartition = 1",
-            "3:1 `partition` applies to the whole network",
+            "3:1 `partition` applies to the whole network, and cannot be set for one service",
         ),
         (
             "[network]\npartition = { between = [\"lokc\"], times = 1 }",

@@ -1,8 +1,14 @@
 //! Translates (*lowers*) client threads into guarded commands, with one command for each control location.
 //!
+//! A *guarded command* is a condition with a body. In each state of the model, the search tries every command whose condition is
+//! true. The methods of `Builder`, such as `when`, `set` and `goto`, emit the code of a body, so only Rust's own `if` runs now.
+//!
 //! A *control location* is a line at which a thread can be suspended, such as a label, a wait or a call. `Code::rests` lists them.
-//! A *step* runs atomically from one location to the next, as between the labels of PlusCal. A *slot* is one integer of the
-//! model's state. Each thread has slots for its location, for the time that it still waits, and for whether it has stepped.
+//! A *step* runs atomically from one location to the next. Its `Progress` says whether it has done nothing so far, has only tested
+//! something, or has had an effect. `goto_line` continues after an effect, and `continue_at` after a line that may have none.
+//!
+//! A *slot* is one integer of the model's state. Each thread has slots for its location, for the time that it still waits, and for
+//! whether it has stepped. A step sets `stepped` to 1, and the next tick clears it.
 //!
 //! Time passes in whole *ticks*, except in a *timed* model, which has real durations. In *lockstep*, a thread takes at most one
 //! step per tick, not counting a step that only tests something. The next tick cannot happen while a thread is ready to step,

@@ -203,8 +203,8 @@ impl Property {
                 "no running client uses the lock forever without a quorum"
             }
             Property::StuckLock => {
-                "whenever a client keeps asking, some client gets the lock again, or a running \
-                 holder is keeping it on purpose"
+                "no client asks forever while nobody gets the lock, unless a running holder is \
+                 keeping it on purpose"
             }
             Property::WorkDone => {
                 "whenever a writer keeps asking, a write is accepted again, or the lock stays \

@@ -184,8 +184,8 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             plain(&program.services[*service].operations[usize::from(*operation)].name)
         ),
         Witness::LeakedLock(it) => format!(
-            "{} {} keeps {} forever. Only a running client in code marked `indefinitely` may do \
-             that.{}",
+            "{} {} keeps {} forever, although it is not a running leader that keeps it on \
+             purpose.{}",
             context.loop_start(),
             context.name(it.holders[0].client),
             phrase::lock(program, it.lock),

@@ -134,7 +134,7 @@ fn a_release_that_only_counts_down_leaves_the_lease_out() {
     let trace = violation(text, Property::StuckLock);
     let timeline = timeline(&trace, Property::StuckLock);
     assert!(timeline.contains("keeps its lease holds = 1"), "{timeline}");
-    assert!(!timeline.contains("no lease"), "{timeline}");
+    assert!(!timeline.contains("no lease "), "{timeline}");
     let events = events(&trace);
     let expected = |event: &String| event.ends_with("calls free: it keeps its lease");
     assert!(events.iter().any(expected), "{events:?}");

@@ -179,7 +179,7 @@ fn a_repeated_first_line_is_a_restart_if_the_process_then_is_a_candidate() {
     assert_eq!(verdict(&two_logs(klog, &cut, &rival)), Possible);
 
     let message = finding(&two_logs(klog, &log, &rival));
-    assert!(message.ends_with("`--restart=PATTERN`"), "{message}");
+    assert!(message.contains("use `--restart=PATTERN`"), "{message}");
     let pattern = "loading the configuration";
     let stated = with_restart(pattern, klog, &log, &rival);
     assert_eq!(verdict(&stated), NotSeen);
