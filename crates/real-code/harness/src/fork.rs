@@ -28,11 +28,7 @@ impl<'a> ForkedCommand<'a> {
         let mut arguments = program + 1..words.len();
         let is_script = |it: &usize| words[*it].trim_end_matches(['"', '\'']).ends_with(".py");
         let is_module = |it: &usize| words[*it] == "-m" && names_python(&words[program..*it]);
-        if let Some(position) = arguments
-            .clone()
-            .find(is_script)
-            .or(arguments.find(is_module))
-        {
+        if let Some(position) = arguments.find(|it| is_script(it) || is_module(it)) {
             return Some(ForkedCommand {
                 before: words[..position].into(),
                 script: None,
@@ -122,6 +118,8 @@ mod tests {
             ),
             ("uv run job.py", Some("uv run S job.py")),
             ("python3 -u -m job 1", Some("python3 -u S -m job 1")),
+            ("python3 -m job x.py", Some("python3 S -m job x.py")),
+            ("python3 job.py -m 1", Some("python3 S job.py -m 1")),
             (
                 "PYTHONPATH=. ./tool -m 1",
                 Some("PYTHONPATH=. /usr/bin/env python3 S tool -m 1"),
