@@ -274,7 +274,7 @@ fn other_steps_have_their_conditions() {
         ),
         (
             "on request: insert outbox | on schedule with retry: publish event with key",
-            "If it sends a row of `outbox`, use the row's id instead of the time, and select all unsent rows",
+            "If a run sends a row of `outbox`, use the row's id instead of the time, and select all unsent rows",
         ),
     ] {
         passes_if(jobs, "", &[condition]);

@@ -13,9 +13,11 @@ use crate::job::Job;
 use crate::operation::{Operation, is_per_unit};
 use crate::trigger::Trigger;
 
+const SCHEDULED_ID: &str = "Identify a run by the job's name plus its scheduled time.";
+
 pub(super) fn needs(proof: &Proof) -> Vec<String> {
     let mut needs = IndexSet::new();
-    for need in [id, record, key, remembered_key, retry] {
+    for need in [id, outbox_id, record, key, remembered_key, retry] {
         needs.extend(proof.jobs.iter().filter_map(|job| need(proof, job)));
     }
     needs.into_iter().collect()
@@ -41,17 +43,23 @@ fn id(proof: &Proof, job: &Job) -> Option<String> {
              If a row can become pending again, add the row's version."
         ));
     }
+    Some(SCHEDULED_ID.to_owned())
+}
+
+/// Asks that a scheduled job which may send the rows of an outbox identifies its work by those rows.
+fn outbox_id(proof: &Proof, job: &Job) -> Option<String> {
+    if id(proof, job)? != SCHEDULED_ID || !job.operations().any(Operation::is_call) {
+        return None;
+    }
     // A line cannot say that a job is the sender of an outbox, but nothing else would read such a table.
     let inserts = proof.operations().filter(|own| own.has_verb(&["insert"]));
     let outboxes = inserts.flat_map(Operation::rows).filter(|row| {
         !job.changes(row) && !proof.operations().any(|own| own.read_rows().contains(row))
     });
-    let sender = list(outboxes, "or")
-        .filter(|_| job.operations().any(Operation::is_call))
-        .map(|rows| format!(" If it sends a row of {rows}, use the row's id instead of the time, and select all unsent rows, not the rows after the last id."));
+    let rows = list(outboxes, "or")?;
     Some(format!(
-        "Identify a run by the job's name plus its scheduled time.{}",
-        sender.unwrap_or_default()
+        "If a run sends a row of {rows}, use the row's id instead of the time, and select all \
+         unsent rows, not the rows after the last id."
     ))
 }
 
