@@ -119,7 +119,7 @@ fn audit_json(fencepost: &Fencepost, events: u32) -> Fallible<Run> {
     Ok(run)
 }
 
-/// The same for client-go's log. Each line is an event, and the first leader overlaps the second.
+/// Runs one audit of client-go's log, and checks its result. Each line is an event, and the first leader overlaps the second.
 fn audit_text(fencepost: &Fencepost, events: u32) -> Fallible<Run> {
     const RENEWED: &str = "Successfully renewed";
     let messages = [

@@ -274,7 +274,7 @@ fn replicas(fencepost: &Fencepost, other: Option<&Fencepost>) -> Fallible<()> {
     Ok(())
 }
 
-/// The same for the largest models, once, on one thread and for at most ten minutes.
+/// Times a check of all properties of the largest models, once, on one thread and for at most ten minutes.
 fn largest(fencepost: &Fencepost) -> Fallible<()> {
     println!("\n| Model | Network | Zones | Time (s) | Peak MB |\n|---|---|--:|--:|--:|");
     let delays = ["--set", QUESTION[0]];

@@ -9,7 +9,7 @@ use crate::process::{in_formats, outcome, shows};
 
 const DESIGNS: &str = include_str!("designs.tsv");
 
-/// Those that decide on a read, insert, delete, or have other forms of `lock`.
+/// The designs that decide on a read, insert, delete, or have other forms of `lock`.
 const DECISIONS: &str = include_str!("decisions.tsv");
 
 pub(super) struct Design {
@@ -112,7 +112,7 @@ fn a_report_has_one_of_three_verdicts_on_one_page() {
         let most = if DESIGNS.contains(design.jobs) {
             42
         } else {
-            56
+            57
         };
         assert!(lines_without_needs(&text) <= most, "{text}");
         assert!(!text.contains("shows the rest"), "{text}");

@@ -154,7 +154,7 @@ fn full_search(row: &CheckPlan) -> Vec<Verdict> {
 /// The cells of one table that the test has learnt something from.
 #[derive(Debug, Default)]
 struct Counts {
-    /// Those that are proved for unique tokens, and by the full search too.
+    /// The cells that are proved for unique tokens, and by the full search too.
     confirmed: usize,
     harmful: usize,
 }

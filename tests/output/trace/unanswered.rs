@@ -38,7 +38,7 @@ fn trace_text(trace: &Trace, property: Property) -> String {
     )
 }
 
-/// The same text for the cheapest violation.
+/// The timeline, event descriptions and explanation of the cheapest violation.
 fn violation_text(model: &Model, property: Property) -> String {
     trace_text(&violation(model, property), property)
 }

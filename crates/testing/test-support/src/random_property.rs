@@ -52,7 +52,7 @@ pub fn text(seed: u64) -> String {
     with_properties(seed, false)
 }
 
-/// The same for a timed model.
+/// A timed model with assertions and one property of each kind.
 pub fn timed(seed: u64) -> String {
     random_model::in_seconds(&with_properties(seed, true))
 }

@@ -145,7 +145,7 @@ fn on_random_models(least: [usize; 5], compare: fn(&str) -> Result<bool, String>
 enum Observed {
     /// The variables of services and nodes, and one violated property or none.
     Shared(Vec<Value>, Option<CheckId>),
-    /// Those variables with the clients' own, and the monitors.
+    /// The variables of services, nodes and clients, and the monitors.
     Whole(Vec<Value>, Vec<u16>),
 }
 

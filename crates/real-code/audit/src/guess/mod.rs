@@ -20,7 +20,7 @@ use crate::report::Report;
 /// `ttl` is [`Options::ttl`] as the user wrote it.
 ///
 /// # Errors
-/// Those of [`check`](crate::check), and if the assumed unit is clearly wrong.
+/// Fails if [`check`](crate::check) fails, or if the assumed unit is clearly wrong.
 pub fn check_likely_readings(
     history: &History,
     options: &Options,

@@ -89,7 +89,7 @@ pub(crate) fn assert_outcome(history: &History, expected: Verdict, advice: &str,
     assert!(gives_advice, "{input}\n{messages}");
 }
 
-/// The same for the calls in each format.
+/// Asserts the deciding verdict and the advice for the calls in each format.
 #[track_caller]
 pub(crate) fn assert_calls(calls: &str, aliases: &str, expected: Verdict, advice: &str) {
     for log in formats(calls) {

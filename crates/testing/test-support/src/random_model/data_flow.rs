@@ -149,7 +149,7 @@ pub(super) const UNREACHABLE_IN_THREAD: &[(&str, &str)] = &[
     ("fresh id", "effect send-mail for $"),
 ];
 
-/// The same for an operation of the lock.
+/// Values for an operation of the lock, each with a statement that uses `$`.
 pub(super) const UNREACHABLE_IN_OPERATION: &[(&str, &str)] = &[
     ("now", "send store.stamp($)"),
     ("left of owner", "refuse unless $ is none # constant"),

@@ -97,7 +97,7 @@ struct Generator {
     labels: usize,
     /// The declarations that other code needs in the service `lock`.
     lock_items: Vec<String>,
-    /// The same for the service `store`.
+    /// The declarations that other code needs in the service `store`.
     store_items: Vec<String>,
     /// Whether the parameter `tracing` is used.
     has_unreachable_code: bool,

@@ -86,7 +86,7 @@ impl Lower<'_, '_> {
             let error = self.report.error(&named.span, title);
             if what == "hold" {
                 error.help(Help::replace(
-                    "to use it as the fencing token, write `{}`",
+                    "to use it as the token, write `{}`",
                     &[&format!("hold with {name}")],
                 ));
             }

@@ -10,7 +10,7 @@ use super::*;
 use crate::{AFTER_FAILURE, Counterexample, Findings, Limit, Verdict};
 use Width::{Lockstep, Model, WithoutPauses};
 
-/// Those of the product, to which the limits of a [`Demand`] are matched.
+/// The sizes that the product uses, to which the limits of a [`Demand`] are matched.
 const SIZES: Sizes = Sizes {
     large: 1 << 19,
     many_zones: 8_000,
