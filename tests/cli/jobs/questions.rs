@@ -1,7 +1,7 @@
 //! The questions under `Or`.
 
 use super::{check, json, texts};
-use crate::process::shows;
+use crate::process::{shows, unwrapped};
 
 #[test]
 fn a_restatement_is_a_question_and_never_the_fix() {
@@ -75,4 +75,35 @@ fn a_report_never_suggests_leaving_out_a_call() {
             assert!(question["jobs"].to_string().contains("call"), "{question}");
         }
     }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_question_promises_a_pass_only_if_its_lines_pass() {
+    let mut promises = 0;
+    for (job, options) in [
+        ("on message: lock; write status; unlock", ""),
+        ("on schedule: lock; write status; unlock", ""),
+        ("on schedule with retry: try lock; write a; unlock", ""),
+        ("on message: write file; write checksum", ""),
+        ("on request: lock; write status; unlock", ""),
+        (
+            "on message: lock; write status; unlock",
+            "--property stale-overwrite",
+        ),
+    ] {
+        let run = json(job, options);
+        let questions = run["job"]["restatements"].as_array().unwrap();
+        assert!(!questions.is_empty(), "{job}");
+        let (_, report) = unwrapped(&check(job, options));
+        let answers = Vec::from_iter(report.split("If so, the check ").skip(1));
+        assert_eq!(answers.len(), questions.len(), "{report}");
+        for (question, answer) in questions.iter().zip(answers) {
+            let lines = texts(&question["jobs"]).join(" | ");
+            let passes = check(&lines, options).status.success();
+            assert_eq!(answer.starts_with("passes"), passes, "{lines}: {report}");
+            promises += usize::from(passes);
+        }
+    }
+    assert!(promises > 0);
 }

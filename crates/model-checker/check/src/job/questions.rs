@@ -7,7 +7,7 @@
 
 use std::cmp::Reverse;
 
-use fencepost_job_line::{Harms, Restatement, Revision};
+use fencepost_job_line::{Design, Harms, Restatement, Revision};
 
 use super::result::{JobCheck, JobQuestion};
 use super::searcher::{Goal, Searcher};
@@ -45,10 +45,11 @@ pub(super) fn search(
             && !ends.is_empty()
             && (left - failures).is_empty()
             && !design.omits_more_than(own);
-        is_useful.then_some(JobQuestion {
+        is_useful.then(|| JobQuestion {
             restatement,
             ends,
-            passes: left.is_empty(),
+            // Only a line that is printed needs this answer.
+            passes: tries_more_workers && left.is_empty() && passes(check, &design, searcher),
         })
     };
     let rank = |question: &JobQuestion| Reverse(question.ends.iter().count());
@@ -65,4 +66,20 @@ pub(super) fn search(
     // as the user's own line, which also tries one more worker.
     let confirmed = (questions.into_iter()).filter_map(|question| ask(question.restatement, true));
     confirmed.take(MAX_QUESTIONS).collect()
+}
+
+/// Whether a check of the restated jobs would exit with 0, given that they violate no property of the user's own check. Other
+/// properties can apply to them. For example, an `insert` can happen twice, while a repeated `write` does no harm.
+fn passes(check: &JobCheck, restated: &Design, searcher: &mut Searcher) -> bool {
+    let (plan, applicable) = (&check.plan, restated.harms());
+    if plan.asked_by_name {
+        return (plan.properties - applicable).is_empty();
+    }
+    let further = applicable - plan.properties - plan.tolerated();
+    let goal = Goal {
+        tries_more_workers: true,
+        ..Goal::any_of(further, 0)
+    };
+    !applicable.is_empty()
+        && (further.is_empty() || searcher.some_violations(restated, goal) == Some(Harms::NONE))
 }
