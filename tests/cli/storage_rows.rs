@@ -552,3 +552,14 @@ fn a_rule_is_not_called_safe_if_its_column_has_a_harm() {
     let fix = "`--fencing cas` (checked). That prevents this violation, but not every row of the table is safe with it.";
     shows(&output, 1, &[fix]);
 }
+
+#[test]
+#[ignore = "slow"]
+fn two_late_renewals_cost_the_lease_under_late_messages_as_under_cut_off() {
+    for fault in ["late-messages", "cut-off"] {
+        let command =
+            format!("check redisson --storage api --set pause=2s --set only-fault={fault}");
+        let parts = ["duplicate-effect with the fewest faults: only message delays"];
+        shows(&run(&command), 1, &parts);
+    }
+}

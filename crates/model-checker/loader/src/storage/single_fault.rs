@@ -248,13 +248,9 @@ pub(crate) fn replace_faults(
                 .chain(write_time(root, entry))
                 .collect()
         }
-        SingleFault::CutOff => [
-            lost_messages(root, entry),
-            late_messages(root, entry, LATE_MESSAGES),
-        ]
-        .concat(),
+        SingleFault::CutOff => [lost_messages(root, entry), late_messages(root, entry)].concat(),
         SingleFault::LostMessages => lost_messages(root, entry),
-        SingleFault::LateMessages => late_messages(root, entry, 1),
+        SingleFault::LateMessages => late_messages(root, entry),
         SingleFault::Restart => Vec::from_iter(restart.map(|key| set(&key, Value::Whole(1)))),
         SingleFault::LostRenewals => {
             let renewal = table::text(root, "renewal").ok_or_else(|| {
@@ -293,10 +289,10 @@ fn lost_messages(root: &Node, origin: &Entry) -> Vec<Entry> {
     lock_services(root).flat_map(both).chain(reset).collect()
 }
 
-/// The settings that let the messages of the lock's services be late, with at most `in_flight` messages on one connection.
+/// The settings that let the messages of the lock's services be late, with at most [`LATE_MESSAGES`] messages on one connection.
 ///
 /// TCP resends what a broken network has dropped, so the response that grants a lease can arrive when little of the lease is left.
-fn late_messages(root: &Node, origin: &Entry, in_flight: u8) -> Vec<Entry> {
+fn late_messages(root: &Node, origin: &Entry) -> Vec<Entry> {
     let range =
         |ends: [Value; 2]| Value::List(ends.map(|end| derived(origin, "", end).node).into());
     let both = |service: &Entry| {
@@ -310,7 +306,7 @@ fn late_messages(root: &Node, origin: &Entry, in_flight: u8) -> Vec<Entry> {
         };
         [
             ("delay", delay),
-            ("under-way", Value::Whole(in_flight.into())),
+            ("under-way", Value::Whole(LATE_MESSAGES.into())),
         ]
         .map(|(key, value)| derived(origin, &format!("network.{}.{key}", service.key), value))
     };

@@ -6,6 +6,7 @@
 
 use fencepost_check::{CheckResult, Conclusion, PropertyResult, Status};
 use fencepost_document::wording::counted;
+use fencepost_loader::SingleFault;
 use fencepost_output::terminal::width;
 use fencepost_output::terminal::{ruled, wrapped};
 use fencepost_search::Verdict;
@@ -163,7 +164,7 @@ fn note(case: &Replayed, options: &ReportOptions) -> String {
         "{} is {}, with {}",
         row.name(),
         row.label(),
-        cost(&case.trace)
+        cost(row, &case.trace)
     );
     format!(
         "\n{}\n\n{}\n{}\nShow it:  {}\n",
@@ -238,7 +239,7 @@ pub(crate) fn title(row: &PropertyResult, trace: &Trace) -> String {
         _ if is_cheapest => format!("the shortest counterexample to {name}"),
         _ => format!("a counterexample, perhaps not the shortest, to {name}"),
     };
-    format!("{what}: {}", cost(trace))
+    format!("{what}: {}", cost(row, trace))
 }
 
 fn heading(row: &PropertyResult, title: &str, options: &ReportOptions) -> String {
@@ -253,14 +254,19 @@ fn heading(row: &PropertyResult, title: &str, options: &ReportOptions) -> String
 
 /// Returns the faults and the length of a counterexample, such as "1 pause, 20 steps". The timeline of a storage check shows only a
 /// few of the steps, so the steps are not counted there.
-fn cost(trace: &Trace) -> String {
+fn cost(row: &PropertyResult, trace: &Trace) -> String {
     let steps = counted(trace.steps.len(), "step");
     let store = trace.program().storage;
     let delay = store.and_then(|store| trace.program().network.delay(store));
-    let has_endless_delay = delay.is_some_and(|delay| delay.endless);
+    let only_fault = row.model().storage_faults.only;
+    let has_late_messages = delay.is_some_and(|delay| delay.endless)
+        || matches!(
+            only_fault,
+            Some(SingleFault::CutOff | SingleFault::LateMessages)
+        );
     if !fencepost_check::plan::faults::are_relevant(trace.program()) {
         steps
-    } else if trace.faults().total() == 0 && has_endless_delay {
+    } else if trace.faults().total() == 0 && has_late_messages {
         "only message delays".to_owned()
     } else if store.is_some() {
         trace.faults().to_string()

@@ -299,8 +299,12 @@ impl<'a> Cells<'a> {
     fn cut_off(&mut self, plan: &mut CheckPlan, settings: &[String], harms: &[PropertyId]) -> Cell {
         let mut has_large_part = false;
         for (_, fault) in SingleFault::PARTS_OF_CUT_OFF {
+            let restrictions = match fault {
+                SingleFault::LateMessages => one_message_to_lock(plan),
+                _ => Vec::new(),
+            };
             let mut part = self.with_fault(fault);
-            let Some(probe) = part.load(settings, &[]) else {
+            let Some(probe) = part.load(settings, &restrictions) else {
                 continue;
             };
             let cell = part.check(&probe, harms, 2);
@@ -441,6 +445,14 @@ fn fixed_late_delay(plan: &CheckPlan) -> Option<String> {
         Err(_) => (2 * u32::from(timeout.parse::<u16>().ok()?)).to_string(),
     };
     Some(format!("network.store.delay={delay}"))
+}
+
+/// The settings that allow only one message in flight to each of the lock's services, which only removes executions.
+fn one_message_to_lock(plan: &CheckPlan) -> Vec<String> {
+    let program = &plan.model.program;
+    let services = program.services.iter_enumerated();
+    let of_lock = services.filter(|(id, _)| Some(*id) != program.storage);
+    Vec::from_iter(of_lock.map(|(_, service)| format!("network.{}.under-way=1", service.name)))
 }
 
 /// The settings that fix each of the lock's ranges of delays at its minimum, which only removes executions.
