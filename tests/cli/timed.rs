@@ -219,7 +219,7 @@ fn commands_that_need_ticks_refuse_a_timed_model() {
                 .replace("MODEL", "tests/timed/single.toml")
                 .replace("HOSTS", &hosts)),
             2,
-            &["uses real durations", "without `time.step`"],
+            &["real durations", "without `time.step`"],
         );
     }
 }

@@ -84,7 +84,7 @@ pub(crate) fn outcome(output: &Output) -> (i32, String) {
     )
 }
 
-/// The same, with the lines unwrapped.
+/// The exit code and the output, with the lines unwrapped.
 pub(crate) fn unwrapped(output: &Output) -> (i32, String) {
     let (code, text) = outcome(output);
     (code, words(&text).join(" "))

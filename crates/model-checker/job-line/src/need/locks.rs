@@ -107,8 +107,8 @@ fn own_connection(proof: &Proof) -> Option<String> {
         "and",
     )?;
     Some(format!(
-        "Take {locks} on the connection that reads and changes the rows, and do not let a \
-         connection pooler share that connection."
+        "Take {locks} on the connection that reads and changes that database's rows, and do not \
+         let a connection pooler share that connection."
     ))
 }
 
@@ -123,7 +123,7 @@ fn expiry(proof: &Proof) -> Option<String> {
                 && (can_be_left || job.held_keys(job.steps.len()).contains(&key))
         })
     });
-    let locks = list(locks.map(|(.., lock)| lock), "and")?;
+    let locks = list(locks.map(|(.., lock)| lock), "and of")?;
     Some(format!(
         "The key of {locks} must expire, or a crash blocks the job permanently."
     ))

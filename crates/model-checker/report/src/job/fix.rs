@@ -53,7 +53,9 @@ fn instruction(edit: Edit) -> &'static str {
             "Make the call only after the commit. This is possible if no change needs the call's \
              response."
         }
-        Edit::JoinWrites => "Commit the changes in one transaction (`and`).",
+        Edit::JoinWrites => {
+            "Commit the changes in one transaction. A single step, such as `write a, b` or `write a and insert b`, is a transaction."
+        }
         Edit::ClaimWithWrite => {
             "Insert a deduplication record (`claim`: a row with the work's id as its unique key) \
              in the same transaction as the change."
@@ -69,7 +71,9 @@ fn instruction(edit: Edit) -> &'static str {
         Edit::SortKeys => {
             "Take the locks in the same order in every job, for example sorted by id."
         }
-        Edit::MoveUnderLock => "Hold the lock during these steps too, with the same lock key.",
+        Edit::MoveUnderLock => {
+            "Hold a lock during these steps, with the same lock key in every job."
+        }
         Edit::ReadPrimary => "Read from the primary database, and not from a replica.",
         Edit::Retry => "Repeat a failed run, with the same id, until it succeeds.",
         Edit::ExpireEntries => {

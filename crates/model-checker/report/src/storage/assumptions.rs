@@ -34,8 +34,9 @@ pub(crate) fn text(plan: &CheckPlan, rows: &[StorageRow], rule: Option<&str>) ->
         "before"
     };
     let (job, retry) = if model.calls_service() {
-        let job =
-            format!("that is not recorded as done{works} calls the service, and records that");
+        let job = format!(
+            "checks that it is not done yet,{works} calls the service, and records the call"
+        );
         (job, "an error or a crash")
     } else {
         (
