@@ -57,11 +57,11 @@ struct Options {
 enum Name {
     /// One thread against SPIN on Promela written for it; needs SPIN and a C compiler
     Promela,
-    /// The same, on the exports of lock services
+    /// One thread against SPIN, on the exports of lock services
     Spin,
-    /// The same, on published algorithms
+    /// One thread against SPIN, on the exports of published algorithms
     Published,
-    /// The same, on models whose only command reads the whole state
+    /// One thread against SPIN, on models whose only command reads the whole state
     OneCommand,
     /// Two threads against two independent searches
     Threads,

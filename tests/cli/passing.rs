@@ -24,7 +24,7 @@ fn fenced(top: &str) -> String {
     format!("{top}\n{}", text.split_once("[[variant]]").unwrap().0)
 }
 
-/// The same, but only writes are checked, so an update can be lost.
+/// The template with a store that checks only the tokens of writes, so an update can be lost.
 fn fenced_writes(top: &str) -> String {
     fenced(top).replacen(
         "  if fenced\n    refuse if token < bar\n    bar = token\n",
