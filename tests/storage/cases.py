@@ -56,7 +56,7 @@ def check_two_writes(name, store):
             for debit, job in enumerate(jobs, 1):
                 list(store.write(1, values | {"job": job, "new": values["balance"] - debit}))
 
-    assert "Each write is a job of its own." in PAGE
+    assert "a second write needs a second id" in PAGE
     for case, work, expected in [("as two jobs", two_jobs, None), ("after one read", one_read, SKIPPED)]:
         store.reset()
         attempt(store, jobs[0])

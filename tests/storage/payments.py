@@ -73,7 +73,7 @@ def harm_of(service, first_outcome, delay, stop):
 
 
 def check():
-    assert "Stop calling when the job is half that old" in PAGE
+    assert "Stop retrying when half of that time has passed" in PAGE
     failed = HTTPStatus.INTERNAL_SERVER_ERROR
     outcomes = [(True, HTTPStatus.OK), (True, failed), (True, None), (False, failed)]
     with HTTPServer((HOST, 0), Handler) as service:
