@@ -115,7 +115,11 @@ client = [{{ name = "A", arrives = 0 }}, {{ name = "B", arrives = "1s" }}]
             stdout(&output).contains("lost-update"),
             "the verdict is printed"
         );
-        assert!(!report.join("report.json").exists());
+        let json = std::fs::read_to_string(report.join("report.json")).unwrap();
+        assert!(
+            json.contains(r#""error": "a report was not written"#),
+            "{json}"
+        );
 
         let (peak, _) = peak(&crate::process::words(&check("--max-memory 120")));
         assert!(peak <= 126, "{peak} MiB");

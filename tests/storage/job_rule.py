@@ -107,7 +107,9 @@ class Subject:
         schedule: Callable[[Execution], None],
         starts_empty: bool = False,
         keeps_default_isolation: bool = False,
+        only_order: tuple[Unit, ...] | None = None,
     ) -> Verdict:
+        """Runs a schedule. Its end may be the end of any serial run, unless `only_order` names a single run."""
         units = tuple(sorted({worker.unit for worker in workers}))
         world = self.new_world(units, starts_empty, is_serial=False)
         world.keeps_default_isolation = keeps_default_isolation
@@ -137,7 +139,7 @@ class Subject:
         is_serial = any(
             end.equals(self.serial_outcome(units, order + later, starts_empty))
             for later, end in ends.items()
-            for order in orders
+            for order in ([only_order] if only_order else orders)
             if required <= set(order)
         )
         return verdict if is_serial else replace(verdict, damage=NOT_SERIAL)

@@ -161,7 +161,7 @@ def find_damage(subject: Subject, claim: Claim, schedules: int, tally: Counter[s
     return None
 
 
-def replay(subject: Subject, timeline: list[Cell]) -> Verdict:
+def replay(subject: Subject, timeline: list[Cell], property_name: str) -> Verdict:
     workers: dict[str, Worker] = {}
     for cell in timeline:
         job = cell["job"] - 1
@@ -176,7 +176,10 @@ def replay(subject: Subject, timeline: list[Cell]) -> Verdict:
             execution.follow(cell)
         execution.run_at_random(Random(0), faults=[])
 
-    return subject.execute(list(workers.values()), schedule)
+    # A stale overwrite ends like a serial run, but not like the run in the order in which the workers took the lock.
+    holders = dict.fromkeys(workers[cell["worker"]].unit for cell in timeline if re.match("(try )?lock", cell["step"]))
+    only_order = tuple(holders) if property_name == "stale-overwrite" else None
+    return subject.execute(list(workers.values()), schedule, only_order=only_order)
 
 
 def failures_of_claims(servers: Servers, runs: list[Any], schedules: int, tally: Counter[str]) -> Iterator[str]:
@@ -192,7 +195,7 @@ def failures_of_counterexamples(servers: Servers, runs: list[Any], tally: Counte
         subject = Subject(servers, run["job"]["jobs"], Needs(None))
         for violated in (own for own in run["properties"] if own["counterexample"]):
             tally["counterexamples"] += 1
-            if not replay(subject, violated["counterexample"]["timeline"]).damage:
+            if not replay(subject, violated["counterexample"]["timeline"], violated["name"]).damage:
                 yield f"the counterexample to {violated['name']} causes no damage: {run['world']}"
 
 
