@@ -17,7 +17,7 @@ pub(super) fn draw(trace: &Trace, columns: usize) -> String {
         return format!("{}\n", verdict(trace));
     }
     let rows = rows(trace);
-    let mut text = "Leases granted, as [start, end), where the end is not included:\n".to_string();
+    let mut text = "Leases granted (each interval excludes its end):\n".to_string();
     for line in lines(&rows, columns) {
         text.push_str(line.trim_end());
         text.push('\n');
