@@ -64,7 +64,7 @@ mod transition_cache;
 mod transitions;
 mod tree;
 mod unpacked;
-mod word;
+pub(crate) mod word;
 mod zeno;
 
 use std::sync::Arc;

@@ -7,7 +7,7 @@ use wide::{i16x8, u8x16};
 /// A hash of one word, which is the same in every process.
 #[inline]
 #[allow(clippy::cast_possible_truncation, reason = "it folds both halves")]
-pub(super) fn mix(word: u64) -> u64 {
+pub(crate) fn mix(word: u64) -> u64 {
     let product = u128::from(word ^ 0x2545_F491_4F6C_DD1D) * 0x9E37_79B9_7F4A_7C15;
     product as u64 ^ (product >> 64) as u64
 }

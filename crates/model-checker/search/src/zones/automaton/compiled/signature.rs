@@ -7,13 +7,14 @@
 //! variable of a state. A member's *signature* is a sum of hashes of the slots that belong to the member or mention it.
 
 use std::collections::HashMap;
-use std::hash::BuildHasher;
 
 use fencepost_compiler::timed::Timed;
 use fencepost_language::program::{ClientId, Domain, ServiceId};
 use fencepost_semantics::interpreter::timed::Signatures;
 use fencepost_semantics::next_state::{IDS_PER_POOL, NextState, Owner, SlotType};
-use foldhash::fast::FixedState;
+use indexmap::IndexSet;
+
+use crate::parallel::word::mix;
 
 /// How each slot contributes to the signatures of one domain.
 pub(super) struct Hasher {
@@ -41,7 +42,8 @@ enum Content {
 impl Hasher {
     pub(super) fn new(timed: &Timed, domain: &Domain) -> Hasher {
         let (slots, is_of_clients) = (timed.rules.slots(), *domain == Domain::Client);
-        let mut counts = HashMap::new();
+        // The salts come from the numbers in `kinds`. A library's hash differs in WebAssembly, and so would the number of zones.
+        let (mut counts, mut kinds) = (HashMap::new(), IndexSet::new());
         let mut places = Vec::from_iter((0..).zip(slots).map(|(at, slot)| {
             let count: &mut u16 = counts.entry(slot.owner).or_default();
             *count += 1;
@@ -66,7 +68,7 @@ impl Hasher {
                 _ => Content::UpTo(u16::MAX),
             };
             Place {
-                salt: FixedState::default().hash_one((others, position)),
+                salt: mix(kinds.insert_full((others, position)).0 as u64),
                 owner,
                 content,
             }
