@@ -75,7 +75,7 @@ function loopNote(route, account) {
   if (route.loop === null) {
     return "";
   }
-  return `; ${stepsBetween(account, route.loop, account.steps.length)} can repeat for ever`;
+  return `; ${stepsBetween(account, route.loop, account.steps.length)} can repeat forever`;
 }
 
 /**
@@ -174,7 +174,7 @@ function showJudgement(route, account, findings) {
     const address = writeAddress(route.choices, route.choices.length, route.loop);
     const loop = stepsBetween(account, route.loop, account.steps.length);
     lines.unshift(...findings.filter((finding) => finding.address === address).map((finding) =>
-      element("span", {}, `Repeating ${loop} for ever `, violationMark(finding.property), " ", ...prose(finding.violation))));
+      element("span", {}, `Repeating ${loop} forever `, violationMark(finding.property), " ", ...prose(finding.violation))));
   }
   lines.push(...earlierViolations(route, account), ...sameState(route, account));
   byId("judgement").replaceChildren(...lines);

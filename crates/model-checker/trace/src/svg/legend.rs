@@ -48,9 +48,7 @@ impl Sign {
             Sign::Bar(Condition::Down) => "down",
             Sign::Bar(Condition::Holder(..)) => "believes it holds the lock",
             Sign::Bar(Condition::Lease(..)) => "lease",
-            Sign::Bar(Condition::Promise(..)) => {
-                "lease that is still valid, but that the server has dropped"
-            }
+            Sign::Bar(Condition::Promise(..)) => "valid lease that the server has dropped",
             Sign::Bar(Condition::Timer(..)) => "timer",
             Sign::Unrelated => "grey text: the violation does not depend on it",
         }

@@ -153,7 +153,7 @@ fn the_loop_of_a_lasso_is_marked() {
     chrome.wait_for("document.querySelectorAll('#steps .repeats').length > 0");
     assert!(chrome.holds("/[?]loop=[0-9]+$/.test(location.hash)"));
     let note = chrome.text("document.querySelector('#path-note').textContent");
-    assert!(note.contains("can repeat for ever"), "{note}");
+    assert!(note.contains("can repeat forever"), "{note}");
     assert!(
         chrome
             .holds("document.querySelector('tr[data-shown] th').innerText.includes('stuck-lock')")
