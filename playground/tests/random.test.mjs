@@ -42,7 +42,7 @@ async function shown(page) {
   const controls = await page.$$eval("#choices select, #settings input", (all) => all.flatMap((control) => {
     const isMenu = control.tagName === "SELECT";
     if (!control.value || control.id === "model" || (isMenu && !control.checkVisibility())) return [];
-    return [[control.name || control.id, isMenu && control.id !== "rule" ? control.selectedOptions[0].text : control.value]];
+    return [[control.name || control.id, control.id === "lock" ? control.selectedOptions[0].text : control.value]];
   }));
   // A download ends with a variant that has the settings of the page.
   const model = async () => (await download(page)).text.split("\n# The settings of the playground.")[0];
