@@ -165,3 +165,11 @@ fn a_third_worker_can_be_needed() {
     let digest = "on schedule: read inbox; write digest and delete inbox";
     assert_ne!(verdict(digest, 3, "none"), "safe");
 }
+
+/// The inserted item is pending, so the next run fills the cache again.
+#[test]
+fn an_insert_for_a_later_run_does_not_make_the_cache_of_a_polling_job_stale() {
+    let jobs = "on request: insert a | on schedule: read pending a; fill cache";
+    assert_eq!(verdict(jobs, 2, "none"), "safe");
+    assert!(reference::check(jobs, 2, &[], 50_000).violations.is_empty());
+}

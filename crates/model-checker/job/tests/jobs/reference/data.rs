@@ -129,6 +129,8 @@ pub(super) struct Data {
     pub units: Vec<Unit>,
     /// The versions of the rows in the cache. It is empty if there is no entry without a lifetime.
     pub cache: Vec<Option<usize>>,
+    /// The rows that the job which has filled the cache polls. An insert of later work does not make that job's read stale.
+    cache_polls: Vec<usize>,
     /// The earlier contents of the rows that are read from a replica.
     pub history: Vec<Rc<[Content]>>,
     pub has_change_after_read: bool,
@@ -160,6 +162,7 @@ impl Data {
             calls: Vec::new(),
             units: vec![Unit::default(); units],
             cache: Vec::new(),
+            cache_polls: Vec::new(),
             history: Vec::new(),
             has_change_after_read: false,
         }
@@ -191,8 +194,15 @@ impl Data {
     }
 
     pub(super) fn has_stale_cache(&self) -> bool {
-        let mut entries = self.cache.iter().zip(&self.rows);
-        entries.any(|(cached, row)| cached.is_some_and(|version| version < row.content.version))
+        let mut entries = self.cache.iter().zip(&self.rows).enumerate();
+        entries.any(|(index, (cached, row))| {
+            let current = if self.cache_polls.contains(&index) {
+                row.polled_version
+            } else {
+                row.content.version
+            };
+            cached.is_some_and(|version| version < current)
+        })
     }
 }
 
@@ -230,7 +240,11 @@ impl Transaction<'_> {
                 self.call(part, keeps_first, may_be_lost);
                 self.data.units[unit].executed |= 1 << part.id;
             }
-            Action::FillCache { has_ttl: false } => self.data.cache = self.attempt.versions(),
+            Action::FillCache { has_ttl: false } => {
+                self.data.cache = self.attempt.versions();
+                self.data.cache_polls =
+                    Vec::from_iter(self.request.job.polled_rows.iter().copied());
+            }
             Action::FillCache { has_ttl: true } | Action::DeleteCache => self.data.cache.clear(),
             Action::SkipIfDone if self.had_record => return Err(Stop::Skipped),
             Action::SkipIfDone => {}
