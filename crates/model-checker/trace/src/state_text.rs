@@ -17,7 +17,7 @@ use crate::{Frame, Trace, phrase, state_messages, time, variables};
 
 const VIOLATES: &str = "the last event violates";
 const REACHES: &str = "the last event reaches";
-const NOTE: &str = "the last event violates, without failing the check,";
+const NOTE: &str = "the last event has a tolerated violation of";
 
 /// A state: its services, clients and messages in flight. As text, `*` marks what has changed.
 #[derive(Clone, Debug, Serialize)]
