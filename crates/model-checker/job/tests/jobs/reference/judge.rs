@@ -190,7 +190,11 @@ impl<'a> Judge<'a> {
     fn equals(&self, outcome: &Data, order: &Data) -> bool {
         let copies =
             |data: &Data, call: &Call| data.calls.iter().filter(|other| *other == call).count();
-        has_same_rows(outcome, order, |_| true)
+        // The final run of a job that polls can repeat a call in a serial order too, which does not excuse the repeat.
+        let has_repeated_call = (outcome.calls.array_windows())
+            .any(|[one, next]| (one.part, one.unit) == (next.part, next.unit));
+        !has_repeated_call
+            && has_same_rows(outcome, order, |_| true)
             && self.has_same_skipped_requests(outcome, order)
             && outcome
                 .calls
