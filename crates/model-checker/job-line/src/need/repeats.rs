@@ -13,8 +13,6 @@ use crate::job::Job;
 use crate::operation::{Operation, is_per_unit};
 use crate::trigger::Trigger;
 
-const SCHEDULED_ID: &str = "Identify a run by the job's name plus its scheduled time.";
-
 pub(super) fn needs(proof: &Proof) -> Vec<String> {
     let mut needs = IndexSet::new();
     for need in [id, outbox_id, record, key, remembered_key, retry] {
@@ -23,13 +21,16 @@ pub(super) fn needs(proof: &Proof) -> Vec<String> {
     needs.into_iter().collect()
 }
 
-fn id(proof: &Proof, job: &Job) -> Option<String> {
-    let uses_id = job.operations().any(|own| {
+fn uses_id(proof: &Proof, job: &Job) -> bool {
+    job.operations().any(|own| {
         own.has_key()
             || own.uses_record()
             || own.locked_key().is_some_and(is_per_unit) && proof.relies_on(own)
-    });
-    if !uses_id || job.trigger == Trigger::Request {
+    })
+}
+
+fn id(proof: &Proof, job: &Job) -> Option<String> {
+    if !uses_id(proof, job) || job.trigger == Trigger::Request {
         return None;
     }
     if job.trigger == Trigger::Message {
@@ -43,12 +44,14 @@ fn id(proof: &Proof, job: &Job) -> Option<String> {
              If a row can become pending again, add the row's version."
         ));
     }
-    Some(SCHEDULED_ID.to_owned())
+    Some("Identify a run by the job's name plus its scheduled time.".to_owned())
 }
 
 /// Asks that a scheduled job which may send the rows of an outbox identifies its work by those rows.
 fn outbox_id(proof: &Proof, job: &Job) -> Option<String> {
-    if id(proof, job)? != SCHEDULED_ID || !job.operations().any(Operation::is_call) {
+    let is_identified_by_time =
+        job.trigger.is_schedule() && job.polled_rows().next().is_none() && uses_id(proof, job);
+    if !is_identified_by_time || !job.operations().any(Operation::is_call) {
         return None;
     }
     // A line cannot say that a job is the sender of an outbox, but nothing else would read such a table.
